@@ -23,6 +23,10 @@ final class JoinQueries {
 
     private final Chance random;
     private final List<Source> sources = new ArrayList<>();
+
+    /// The pairs of columns that the joins so far have equated.
+    private final List<List<String>> equated = new ArrayList<>();
+
     private int aliases;
 
     private JoinQueries(Chance random) {
@@ -97,7 +101,7 @@ final class JoinQueries {
         Source earlier = random.oneOf(sources);
         Source next = add();
         String on =
-                equality(earlier, next)
+                withRepetition(equality(earlier, next), next)
                         + (random.in100(25) ? " AND " + restriction(random.oneOf(sources)) : "");
         String kind = random.oneOf(" JOIN ", " JOIN ", " LEFT JOIN ", " LEFT JOIN ");
         if (random.in100(15)) {
@@ -113,6 +117,22 @@ final class JoinQueries {
                 + item(next)
                 + " ON "
                 + on;
+    }
+
+    /// Often adds an equality that follows from the new one and those of earlier joins.
+    private String withRepetition(String equality, Source next) {
+        List<String> pair = List.of(equality.split(" AND ", -1)[0].split(" = ", -1));
+        List<String> ordered = pair.getFirst().startsWith(next.alias() + ".") ? pair.reversed() : pair;
+        List<String> equal =
+                equated.stream()
+                        .filter(each -> each.contains(ordered.getFirst()))
+                        .flatMap(List::stream)
+                        .filter(column -> !column.equals(ordered.getFirst()))
+                        .toList();
+        equated.add(ordered);
+        return equal.isEmpty() || random.in100(30)
+                ? equality
+                : equality + " AND " + random.oneOf(equal) + " = " + ordered.getLast();
     }
 
     private String equality(Source earlier, Source next) {

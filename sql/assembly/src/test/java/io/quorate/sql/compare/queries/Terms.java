@@ -225,12 +225,7 @@ final class Terms {
                             + chance.oneOf(" IN (", " NOT IN (")
                             + list(kind, scope, depth)
                             + "))";
-            case 15 ->
-                    "("
-                            + one
-                            + chance.oneOf(" IN (", " NOT IN (")
-                            + list(kind, scope, depth, castWithin(kind))
-                            + "))";
+            case 15 -> "(" + one + " " + acrossTypes(kind, scope, depth) + ")";
             case 16 ->
                     "("
                             + of(Kind.TEXT, scope, depth)
@@ -269,6 +264,29 @@ final class Terms {
         };
     }
 
+    /// Returns what follows an operand that is compared with a list, array or VALUES of another type.
+    private String acrossTypes(Kind kind, Scope scope, int depth) {
+        String form =
+                chance.oneOf(
+                        "IN (%s)",
+                        "NOT IN (%s)",
+                        "= ANY (ARRAY[%s])",
+                        "<> ALL (ARRAY[%s])",
+                        "< ANY (ARRAY[%s])",
+                        ">= ANY (ARRAY[%s])",
+                        "IN (VALUES (%s))",
+                        "NOT IN (VALUES (%s))");
+        // A subquery may not read the ungrouped columns of a grouped expression.
+        List<String> values =
+                form.contains("VALUES")
+                        ? List.of(constant(kind), constant(kind))
+                        : values(kind, scope, depth);
+        return form.formatted(
+                String.join(
+                        form.contains("VALUES") ? "), (" : ", ",
+                        values.stream().map(each -> "(" + each + ")" + castWithin(kind)).toList()));
+    }
+
     /// Returns a cast to another type that the kind's values can be compared with.
     private static String castWithin(Kind kind) {
         return switch (kind) {
@@ -281,15 +299,14 @@ final class Terms {
     }
 
     private String list(Kind kind, Scope scope, int depth) {
-        return list(kind, scope, depth, "");
+        return String.join(", ", values(kind, scope, depth));
     }
 
-    private String list(Kind kind, Scope scope, int depth, String cast) {
+    private List<String> values(Kind kind, Scope scope, int depth) {
         List<String> values = new ArrayList<>();
         for (int i = chance.below(3); i >= 0; i--) {
-            String value = chance.in100(70) ? constant(kind) : of(kind, scope, depth);
-            values.add(cast.isEmpty() ? value : "(" + value + ")" + cast);
+            values.add(chance.in100(70) ? constant(kind) : of(kind, scope, depth));
         }
-        return String.join(", ", values);
+        return values;
     }
 }
