@@ -69,7 +69,10 @@ class PartitionLookupsTest {
                     .containsExactlyInAnyOrderElementsOf(rows(form.formatted("plain", condition)));
             List<String> plan = rows("EXPLAIN (ANALYZE, VERBOSE) " + query);
             String keys =
-                    plan.stream().filter(line -> line.startsWith(KEYS_READ)).findAny().orElseThrow();
+                    plan.stream()
+                            .filter(line -> line.startsWith(KEYS_READ))
+                            .findAny()
+                            .orElseThrow();
             assertThat(Long.parseLong(keys.substring(KEYS_READ.length())))
                     .as(String.join("\n", plan))
                     .isLessThan(100);

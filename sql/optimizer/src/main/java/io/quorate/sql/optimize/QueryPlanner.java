@@ -3,6 +3,7 @@ package io.quorate.sql.optimize;
 import com.google.common.base.Throwables;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
@@ -274,6 +275,8 @@ final class QueryPlanner implements ScalarCompiler.SubqueryPlanner, StatementSco
                         divided.keyTypes(),
                         divided.calls(),
                         expansion.apply(divided.rest()));
+        // The cached plan will keep the second one, but its size is fixed when it enters the cache.
+        StatementMemory.addToPlan(bytesOf(grouped.all()) + bytesOf(grouped.rest()));
         LatePlanning later = latePlanning();
         // Holding rows is no cheaper than searching for them, unless the search reads others too.
         boolean isCounted = searches && grouped.calls().isEmpty();
@@ -283,6 +286,21 @@ final class QueryPlanner implements ScalarCompiler.SubqueryPlanner, StatementSco
                 searches,
                 isCounted ? 0 : run.cost().total(),
                 run.cost().rows());
+    }
+
+    /// Estimates the memory of a query's plan from its operators and expressions.
+    private static long bytesOf(Rel query) {
+        List<Rel> operators = new ArrayList<>();
+        Rels.walk(query, operators::add);
+        long parts = operators.size();
+        for (Rel operator : operators) {
+            parts += Rels.expressions(operator).stream().mapToLong(QueryPlanner::nodesOf).sum();
+        }
+        return parts * StatementMemory.EXPRESSION_BYTES;
+    }
+
+    private static long nodesOf(Expr expr) {
+        return 1 + expr.children().stream().mapToLong(QueryPlanner::nodesOf).sum();
     }
 
     private CostedPlan optimize(Rel bound, boolean firstRowOnly) {

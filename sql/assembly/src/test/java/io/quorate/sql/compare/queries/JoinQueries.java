@@ -122,7 +122,8 @@ final class JoinQueries {
     /// Often adds an equality that follows from the new one and those of earlier joins.
     private String withRepetition(String equality, Source next) {
         List<String> pair = List.of(equality.split(" AND ", -1)[0].split(" = ", -1));
-        List<String> ordered = pair.getFirst().startsWith(next.alias() + ".") ? pair.reversed() : pair;
+        List<String> ordered =
+                pair.getFirst().startsWith(next.alias() + ".") ? pair.reversed() : pair;
         List<String> equal =
                 equated.stream()
                         .filter(each -> each.contains(ordered.getFirst()))

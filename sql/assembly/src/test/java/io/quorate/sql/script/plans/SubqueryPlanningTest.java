@@ -57,6 +57,20 @@ final class SubqueryPlanningTest {
         }
     }
 
+    @Test
+    void explainShowsASubqueryInsideAnAggregateOrAWindow() {
+        try (Session session = open()) {
+            answer(session, "create table post as select g author from generate_series(1, 2000) g");
+            answer(session, "analyze post");
+            for (String over : List.of("", "over ()")) {
+                String query =
+                        "select sum((select count(*) from post where author = g)) %s from generate_series(1, 50) g";
+                assertThat(answer(session, "explain analyze " + query.formatted(over)))
+                        .anyMatch(line -> line.contains("SubPlan 1 for all rows"));
+            }
+        }
+    }
+
     private static void run(Session session, int authors) {
         answer(session, "set app.authors = " + authors);
         assertThat(answer(session, QUERY)).hasSize(1 + authors).containsOnly("count", "1");

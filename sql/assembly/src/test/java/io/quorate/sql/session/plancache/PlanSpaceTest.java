@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import io.quorate.common.memory.HeapBudget;
+import io.quorate.common.memory.MemoryAccount;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.common.metrics.Metrics;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RequiredPrivileges;
@@ -87,6 +89,24 @@ final class PlanSpaceTest {
         assertThat(literalsOf(QUERY.formatted(1, 10))).isNull();
         plan(QUERY.formatted(2, 10));
         assertThat(literalsOf(QUERY.formatted(3, 10))).containsExactly(3L, null);
+    }
+
+    /// Only the subquery that is correlated by an equality can get a plan for all rows.
+    @Test
+    void aPlanIsChargedForThePlansThatItsRunsMayAdd() {
+        String query =
+                "select (select count(*) from pg_attribute where attnum %s relnatts and attlen > 1) from pg_class";
+        assertThat(planBytes(query.formatted("=")))
+                .isGreaterThan(
+                        planBytes(query.formatted("<")) + 4 * StatementMemory.EXPRESSION_BYTES);
+    }
+
+    private long planBytes(String sql) {
+        return new StatementMemory(new MemoryAccount(heap.preparedPlans()))
+                .call(() -> {
+                    plan(sql, OpenLiterals.none());
+                    return PlanSpace.planBytes();
+                });
     }
 
     @Test

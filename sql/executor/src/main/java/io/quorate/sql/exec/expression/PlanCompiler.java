@@ -51,6 +51,9 @@ public final class PlanCompiler {
     /// How many of those only read or compute a common table.
     private int commonTables;
 
+    /// The expressions that were met so far, in order.
+    private final List<Scalar> met = new ArrayList<>();
+
     /// The nodes that are read to their end, and could look ahead if the common tables below them have no side effects.
     private final List<PlanNode> overCommonTables = new ArrayList<>(0);
 
@@ -146,6 +149,7 @@ public final class PlanCompiler {
     private void node(PlanNode node, Demands.Demand demand) {
         int effectsBefore = effects;
         int routineCallsBefore = routineCalls;
+        int metBefore = met.size();
         parts(node, demand);
         if (node instanceof PlanNode.LockRows lock
                 && lock.batched()
@@ -207,7 +211,10 @@ public final class PlanCompiler {
             case PlanNode.Recursive _, PlanNode.LockRows _ -> {}
         }
         if (effects == effectsBefore && valueLoads.loads().loadedBehind(node) != null) {
-            batching.addLoadsAhead(node);
+            batching.addLoadsAhead(
+                    node,
+                    met.subList(metBefore, met.size()).stream()
+                            .allMatch(each -> Exprs.isImmutable(each.expr())));
         }
         if (effects == effectsBefore + 1) {
             withOneEffect.add(node);
@@ -409,6 +416,7 @@ public final class PlanCompiler {
         if (scalar == null) {
             return this;
         }
+        met.add(scalar);
         if (Exprs.hasSideEffects(scalar.expr())) {
             effects++;
             hasVolatileExpression |= Exprs.isVolatile(scalar.expr());

@@ -68,7 +68,8 @@ final class ValueLoadPlanner {
     /// Plans a node and its inputs. Returns whether its rows may have unread values.
     private boolean visit(PlanNode node, NeededValues needed) {
         return switch (node) {
-            case PlanNode.IndexScan scan when scan.access().nearest() != null -> loadsAll(node);
+            case PlanNode.IndexScan scan when scan.access().nearest() != null ->
+                    defers(node, needed, leavesUnread(scan.table(), NeededValues.NONE));
             case PlanNode.Scan scan -> passes(node, needed, leavesUnread(scan.table(), needed));
             case PlanNode.Gather gather -> passes(node, needed, visit(gather.scan(), needed));
             case PlanNode.CommonScan scan -> {
@@ -90,6 +91,7 @@ final class ValueLoadPlanner {
             case PlanNode.Sort sort -> defers(sort, needed, keys(sort.keys()));
             case PlanNode.TopRows top -> defers(top, needed, keys(top.keys()));
             case PlanNode.IncrementalSort sort -> defers(sort, needed, keys(sort.keys()));
+            case PlanNode.PageSort sort -> defers(sort, needed, uses(sort.keys()));
             case PlanNode.Distinct distinct -> defers(distinct, needed, slots(distinct.slots()));
             case PlanNode.Window window -> defers(window, needed, usesOf(window));
             case PlanNode.HashJoin join ->
@@ -117,10 +119,7 @@ final class ValueLoadPlanner {
                     change(delete, delete.table(), 0, new ValueUses().addAll(delete.returning()));
             case PlanNode.Merge merge ->
                     change(merge, merge.table(), merge.sourceWidth(), usesOf(merge));
-            case PlanNode.Insert _,
-                    PlanNode.SetOperation _,
-                    PlanNode.Recursive _,
-                    PlanNode.PageSort _ ->
+            case PlanNode.Insert _, PlanNode.SetOperation _, PlanNode.Recursive _ ->
                     consumes(node, NeededValues.ALL);
 
             // Rows travel between the stages of a query with all their values.

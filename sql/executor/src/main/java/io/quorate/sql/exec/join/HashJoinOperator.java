@@ -141,7 +141,10 @@ public final class HashJoinOperator extends JoinOperator {
     @Override
     void restrictLeft(Operator left) {
         restrict(
-                left, node.leftKeys(), node.keyTypes(), i -> isNumbered ? numbers : keys.numbers(i));
+                left,
+                node.leftKeys(),
+                node.keyTypes(),
+                i -> isNumbered ? numbers : keys.numbers(i));
     }
 
     /// Tells one side of a join which numbers the other side has for each of its key columns.

@@ -19,7 +19,8 @@ public final class Batching {
     private final IdentityHashMap<PlanNode.Insert, Integer> sequenceColumns =
             new IdentityHashMap<>(0);
 
-    private final Set<PlanNode> loadsAhead = Collections.newSetFromMap(new IdentityHashMap<>(0));
+    /// False for a node whose rows may depend on the session's settings.
+    private final IdentityHashMap<PlanNode, Boolean> loadsAhead = new IdentityHashMap<>(0);
 
     /// Returns the batching of this plan and another together.
     Batching with(Batching other) {
@@ -29,18 +30,22 @@ public final class Batching {
             both.lookingAhead.putAll(each.lookingAhead);
             both.splitScans.putAll(each.splitScans);
             both.sequenceColumns.putAll(each.sequenceColumns);
-            both.loadsAhead.addAll(each.loadsAhead);
+            both.loadsAhead.putAll(each.loadsAhead);
         }
         return both;
     }
 
-    public void addLoadsAhead(PlanNode node) {
-        loadsAhead.add(node);
+    /// @param isImmutable whether all expressions in and below the node are
+    public void addLoadsAhead(PlanNode node, boolean isImmutable) {
+        loadsAhead.put(node, isImmutable);
     }
 
     /// Whether the node has no side effects, so that its rows may be read ahead to fetch their long values together.
-    public boolean loadsAhead(PlanNode node) {
-        return loadsAhead.contains(node);
+    ///
+    /// @param isCursor whether the settings may change between two rows
+    public boolean loadsAhead(PlanNode node, boolean isCursor) {
+        Boolean isImmutable = loadsAhead.get(node);
+        return isImmutable != null && (isImmutable || !isCursor);
     }
 
     /// @param filter over the scan without its filter

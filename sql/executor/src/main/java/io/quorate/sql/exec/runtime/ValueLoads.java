@@ -31,9 +31,10 @@ public final class ValueLoads {
         return load == null ? NeededValues.ALL : load.needed;
     }
 
-    /// Returns the values to load in the rows that a join looks up, before they are joined.
-    public NeededValues neededOfLookups(PlanNode.LookupJoin join) {
-        Load load = loads.get(join);
+    /// Returns the values to load in the rows that a join or a vector scan looks up, before it
+    /// drops some of them.
+    public NeededValues neededOfLookups(PlanNode node) {
+        Load load = loads.get(node);
         return load == null || (load.needed.isAll() && !load.isLoadedBehind)
                 ? NeededValues.ALL
                 : NeededValues.NONE;

@@ -103,9 +103,8 @@ public final class ValueLoadOperator
 
     private void prefetchFrom(@Nullable Object[] row) {
         boolean areRowsComputed = node instanceof PlanNode.Sort || node instanceof PlanNode.TopRows;
-        // The rows of a later FETCH depend on the settings at that time.
         if (areRowsComputed
-                || (!frame.run().mayStopEarly() && frame.run().batching().loadsAhead(node))) {
+                || frame.run().batching().loadsAhead(node, frame.run().mayStopEarly())) {
             if (prefetch == null) {
                 prefetch = new LongValuePrefetch<>(this, frame.run().longValues());
             }

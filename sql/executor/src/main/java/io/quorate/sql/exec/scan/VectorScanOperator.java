@@ -23,6 +23,7 @@ import io.quorate.sql.plan.DistanceBound;
 import io.quorate.sql.plan.IndexAccess;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.Scalar;
+import io.quorate.sql.plan.ValueUses;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.NeededValues;
 import io.quorate.sql.row.TableRows;
@@ -120,9 +121,12 @@ public final class VectorScanOperator implements Operator {
         this.node = node;
         this.frame = frame;
         nearest = Check.present(node.access().nearest(), "the scan is of a vector index");
-        decoder =
-                new RowDecoder(
-                        NeededValues.ALL, node.table(), null, node.withKey(), node.filter(), frame);
+        NeededValues needed =
+                frame.run()
+                        .valueLoads()
+                        .neededOfLookups(node)
+                        .plus(ValueUses.of(nearest.indexed()));
+        decoder = new RowDecoder(needed, node.table(), null, node.withKey(), node.filter(), frame);
         distance = VectorEntries.orderingOf(node.access().index()).distance();
         memory = frame.run().workspace().spillable();
     }

@@ -166,12 +166,19 @@ final class Explainer {
             }
             case PlanNode.LateralJoin join ->
                     text(join.condition(), "Join Filter", pairNames(join), subplans);
-            case PlanNode.Aggregate aggregate -> groups(aggregate);
-            case PlanNode.StreamAggregate stream -> groups(stream.aggregate());
+            case PlanNode.Aggregate aggregate -> {
+                groups(aggregate);
+                aggregate.groups().forEach(each -> register(each, subplans));
+                aggregate
+                        .calls()
+                        .forEach(call -> register(call.arguments(), call.filter(), subplans));
+            }
+            case PlanNode.StreamAggregate stream -> subplans.addAll(details(stream.aggregate()));
             case PlanNode.PartialAggregate partial -> groups(partial.aggregate());
             case PlanNode.FinalAggregate whole -> groups(whole.aggregate());
             case PlanNode.Window window -> {
                 List<String> names = names(window.input());
+                window.calls().forEach(call -> register(call.arguments(), call.filter(), subplans));
                 list("Partition Key", texts(window.partition(), names));
                 list(
                         window.presorted() ? "Presorted Key" : "Sort Key",
@@ -289,6 +296,13 @@ final class Explainer {
                             names,
                             subquery -> subqueryNames.getOrDefault(subquery, "SubPlan"),
                             constants));
+        }
+    }
+
+    private void register(List<Scalar> arguments, @Nullable Scalar filter, List<Subplan> subplans) {
+        arguments.forEach(each -> register(each, subplans));
+        if (filter != null) {
+            register(filter, subplans);
         }
     }
 

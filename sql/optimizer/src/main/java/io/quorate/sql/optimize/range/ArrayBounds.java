@@ -71,7 +71,8 @@ final class ArrayBounds {
             if (element != null
                     && (best == null
                             || isGreatest
-                                    == Datums.compare(rankType, rank.apply(element), rank.apply(best))
+                                    == Datums.compare(
+                                                    rankType, rank.apply(element), rank.apply(best))
                                             > 0)) {
                 best = element;
             }

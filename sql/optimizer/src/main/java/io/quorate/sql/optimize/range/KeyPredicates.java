@@ -152,7 +152,8 @@ final class KeyPredicates {
                             List.of(any.array()),
                             any.operator().argumentTypes().getLast(),
                             any);
-            case Expr.QuantifiedArray any when ArrayBounds.comparison(any) instanceof Expr.Call call ->
+            case Expr.QuantifiedArray any
+                    when ArrayBounds.comparison(any) instanceof Expr.Call call ->
                     call(call, column, any);
             case Expr.Call call when call.children().size() == 2 -> call(call, column, call);
             default -> Term.OPAQUE;
@@ -201,7 +202,8 @@ final class KeyPredicates {
                             ? given.value()
                             : CollatedExprs.valueOf(
                                     operand, collated.value().type().withTypmod(-1));
-            return compared(column, comparison, List.of(value), value.type().withTypmod(-1), source);
+            return compared(
+                    column, comparison, List.of(value), value.type().withTypmod(-1), source);
         }
         return compared(
                 column,

@@ -91,6 +91,38 @@ class LongValueBlocksTest {
         assertThat(explained(query, Set.of("Round Trips"))).isBetween(10L, ROWS / 8L);
     }
 
+    @Test
+    void aCursorOverAJoinFetchesTheTextsOfSeveralRowsTogether() {
+        stores.run(
+                client,
+                "BEGIN; DECLARE c CURSOR FOR SELECT * FROM page JOIN team ON team.id = page.team");
+        long readsBefore = stores.counted("quorate_region_reads_total");
+        for (int i = 0; i < 4; i++) {
+            assertThat(stores.run(client, "FETCH 50 c")).hasSize(50);
+        }
+        long reads = stores.counted("quorate_region_reads_total") - readsBefore;
+        stores.run(client, "COMMIT");
+        assertThat(reads).isBetween(10L, ROWS / 4L);
+    }
+
+    /// PostgreSQL reads 47 blocks for five texts.
+    @Test
+    void aVectorSearchReadsOnlyTheTextsOfItsPage() {
+        stores.run(
+                client,
+                "CREATE EXTENSION vector; CREATE TABLE note AS SELECT id, body, ARRAY[id, rank]::vector(2) v FROM page;"
+                        + " CREATE INDEX ON note USING hnsw (v vector_l2_ops); SET enable_seqscan = off");
+        String page = "SELECT %s FROM note ORDER BY v <-> '[7, 7]' LIMIT 5";
+        assertThat(stores.run(client, "EXPLAIN " + page.formatted("body")))
+                .anyMatch(row -> ((String) row[0]).contains("Order By"));
+        assertThat(stores.run(client, page.formatted("id, body")))
+                .hasSize(5)
+                .allMatch(row -> ((String) row[1]).startsWith(row[0] + "c4ca4238"));
+        long ofTexts = blocksOf(page.formatted("body")) - blocksOf(page.formatted("id"));
+        stores.run(client, "RESET enable_seqscan");
+        assertThat(ofTexts).isBetween(5L, 3 * 47L);
+    }
+
     private long blocksOf(String statement) {
         return explained(statement, Set.of("Block Cache Hits", "Disk Reads"));
     }
