@@ -35,6 +35,14 @@ class RepeatedEqualitiesTest {
             INSERT INTO credit SELECT g, g % 200 + 1, g FROM generate_series(1, 2000) g;
             INSERT INTO release SELECT g, g % 200 + 1, g % 1999 + 1 FROM generate_series(1, 4000) g;
             INSERT INTO tag SELECT g, g % 200 + 1, g % 37 FROM generate_series(1, 1000) g;
+            CREATE FUNCTION skewed(g int, salt int, most int) RETURNS int IMMUTABLE
+                RETURN 1 + (most - 1) * (g::int8 * g * salt % 1009 / 1009.0::float8) ^ 2;
+            CREATE TABLE role AS SELECT skewed(g, 3, 200) film, skewed(g, 101, 2000) person FROM generate_series(1, 2000) g;
+            CREATE TABLE deal AS SELECT skewed(g, 57, 200) film, skewed(g, 211, 2000) company FROM generate_series(1, 400) g;
+            CREATE TABLE topic AS SELECT skewed(g, 89, 200) film, skewed(g, 311, 37) word FROM generate_series(1, 500) g;
+            CREATE INDEX ON role (film);
+            CREATE INDEX ON deal (film);
+            CREATE INDEX ON topic (film);
             ANALYZE
             """;
 
@@ -91,6 +99,29 @@ class RepeatedEqualitiesTest {
                 """;
         String repeated = " AND c.film = r.film AND c.film = t.film AND r.film = t.film";
         assertThat(keysRead(query + repeated)).isLessThanOrEqualTo(keysRead(query));
+    }
+
+    /// Seven tables, with an equality for each pair of the five columns of films. Popular films have
+    /// many rows in three tables, which no statistics show, so the estimate may be too low.
+    @ParameterizedTest
+    @ValueSource(strings = {"k.word = 1", "k.word < 9 AND p.name < 'p2'", "o.id < 100 AND t.word = 5"})
+    void theEstimateOfManySkewedTablesDoesNotCollapse(String filter) {
+        String star =
+                """
+                FROM film f, role r, deal d, topic k, tag t, person p, company o
+                WHERE r.person = p.id AND d.company = o.id AND %s
+                    AND r.film = f.id AND d.film = f.id AND k.film = f.id AND t.film = f.id
+                """
+                        .formatted(filter);
+        String repeated =
+                star
+                        + " AND r.film = d.film AND r.film = k.film AND r.film = t.film"
+                        + " AND d.film = k.film AND d.film = t.film AND k.film = t.film";
+        long ofStar = estimate("SELECT " + star);
+        long count = Long.parseLong(rows("SELECT count(*) " + repeated).getFirst());
+        assertThat(estimate("SELECT " + repeated))
+                .isBetween(ofStar / 2, ofStar * 2)
+                .isBetween(count / 10, count * 10);
     }
 
     private long estimate(String sql) {
