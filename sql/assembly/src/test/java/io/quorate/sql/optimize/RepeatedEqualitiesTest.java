@@ -104,7 +104,8 @@ class RepeatedEqualitiesTest {
     /// Seven tables, with an equality for each pair of the five columns of films. Popular films have
     /// many rows in three tables, which no statistics show, so the estimate may be too low.
     @ParameterizedTest
-    @ValueSource(strings = {"k.word = 1", "k.word < 9 AND p.name < 'p2'", "o.id < 100 AND t.word = 5"})
+    @ValueSource(
+            strings = {"k.word = 1", "k.word < 9 AND p.name < 'p2'", "o.id < 100 AND t.word = 5"})
     void theEstimateOfManySkewedTablesDoesNotCollapse(String filter) {
         String star =
                 """

@@ -64,8 +64,9 @@ final class SubqueryPlanningTest {
             answer(session, "analyze post");
             for (String over : List.of("", "over ()")) {
                 String query =
-                        "select sum((select count(*) from post where author = g)) %s from generate_series(1, 50) g";
-                assertThat(answer(session, "explain analyze " + query.formatted(over)))
+                        "select sum((select count(*) from post where author = g)) %s from generate_series(1, 50) g"
+                                .formatted(over);
+                assertThat(answer(session, "explain analyze " + query))
                         .anyMatch(line -> line.contains("SubPlan 1 for all rows"));
             }
         }

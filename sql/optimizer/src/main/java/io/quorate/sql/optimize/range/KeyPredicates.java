@@ -152,9 +152,10 @@ final class KeyPredicates {
                             List.of(any.array()),
                             any.operator().argumentTypes().getLast(),
                             any);
-            case Expr.QuantifiedArray any
-                    when ArrayBounds.comparison(any) instanceof Expr.Call call ->
-                    call(call, column, any);
+            case Expr.QuantifiedArray any -> {
+                Expr.Call bounded = ArrayBounds.comparison(any);
+                yield bounded == null ? Term.OPAQUE : call(bounded, column, any);
+            }
             case Expr.Call call when call.children().size() == 2 -> call(call, column, call);
             default -> Term.OPAQUE;
         };
