@@ -35,6 +35,7 @@ import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.catalog.part.VersionColumn;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.parse.Parser;
+import io.quorate.sql.parse.Workaround;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.ObjectStatement;
@@ -173,7 +174,10 @@ public final class Binder {
             case DataStatement.Delete delete -> new ChangeBinder(binding).bind(delete);
             case DataStatement.Merge merge -> new MergeBinder(binding).bind(merge);
             case Statement.Unsupported unsupported ->
-                    throw Errors.unsupported(unsupported.command(), unsupported.position());
+                    throw Workaround.suggest(
+                            Errors.unsupported(unsupported.command(), unsupported.position()),
+                            "statement",
+                            unsupported.command());
             case TableStatement other -> throw notPlanned(other);
             case ObjectStatement other -> throw notPlanned(other);
             case RoleStatement other -> throw notPlanned(other);

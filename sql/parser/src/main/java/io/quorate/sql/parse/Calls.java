@@ -99,10 +99,13 @@ final class Calls {
         if (word.text().startsWith("xml")
                 && word.keyword() != null
                 && word.keyword().kind() == KeywordClass.COLUMN_NAME) {
-            throw Tokens.refusal(
-                    ErrorCode.FEATURE_NOT_SUPPORTED,
-                    "XML functions are not supported",
-                    word.position());
+            throw Workaround.suggest(
+                    Tokens.refusal(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "XML functions are not supported",
+                            word.position()),
+                    "function",
+                    word.text());
         }
         return switch (word.text()) {
             case "extract" -> extract();

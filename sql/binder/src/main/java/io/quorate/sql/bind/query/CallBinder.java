@@ -41,6 +41,7 @@ import io.quorate.sql.function.Routine;
 import io.quorate.sql.function.Windowed;
 import io.quorate.sql.function.WrittenArguments;
 import io.quorate.sql.function.resolve.Functions;
+import io.quorate.sql.parse.Workaround;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.SortItem;
@@ -270,6 +271,7 @@ final class CallBinder implements Subexpressions, OperatorBinder.RoutineCaller, 
                                 + ")",
                         binding.context().schema().postgresVersion(),
                         call.position());
+                throw Workaround.suggest(error, "function", name);
             }
             throw error;
         }

@@ -9,6 +9,7 @@ import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.builtin.LaterBuiltIns;
 import io.quorate.sql.catalog.reference.BoundSql;
+import io.quorate.sql.parse.Workaround;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.type.ExtensionTypes;
@@ -88,10 +89,12 @@ public final class TypeBinder {
             type = SqlType.arrayOf(type);
         }
         if (type == null) {
-            throw Errors.error(
-                    ErrorCode.UNDEFINED_OBJECT,
-                    "type \"" + String.join(".", name.name().parts()) + "\" does not exist",
-                    name.position());
+            QuorateException error =
+                    Errors.error(
+                            ErrorCode.UNDEFINED_OBJECT,
+                            "type \"" + String.join(".", name.name().parts()) + "\" does not exist",
+                            name.position());
+            throw Workaround.suggest(error, "type", name.name().last());
         }
         return type;
     }

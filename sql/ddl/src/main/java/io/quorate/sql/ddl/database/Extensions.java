@@ -18,6 +18,7 @@ import io.quorate.sql.ddl.routine.RoutineChanges;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.type.TypeAlterations;
+import io.quorate.sql.parse.Workaround;
 import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.Option;
 import io.quorate.sql.parse.ast.QualifiedName;
@@ -49,10 +50,12 @@ public final class Extensions {
         }
         AvailableExtension available = AvailableExtension.named(name);
         if (available == null) {
-            throw new QuorateException(
-                            ErrorCode.FEATURE_NOT_SUPPORTED,
-                            "extension \"" + name + "\" is not available")
-                    .withHint("The view pg_available_extensions lists those that are.");
+            QuorateException error =
+                    new QuorateException(
+                                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                                    "extension \"" + name + "\" is not available")
+                            .withHint("The view pg_available_extensions lists those that are.");
+            throw Workaround.suggest(error, "extension", name);
         }
         String namespace = null;
         for (Option option : statement.options()) {

@@ -5,6 +5,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.parse.Workaround;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.kind.ObjectKind;
 import java.util.Locale;
@@ -22,9 +23,10 @@ public final class DdlErrors {
     }
 
     public static QuorateException unsupported(String clause, int position) {
-        return new QuorateException(
-                        ErrorCode.FEATURE_NOT_SUPPORTED, clause + " is not supported yet")
-                .withPosition(position);
+        QuorateException error =
+                new QuorateException(
+                        ErrorCode.FEATURE_NOT_SUPPORTED, clause + " is not supported yet");
+        return Workaround.suggest(error.withPosition(position), "statement", clause);
     }
 
     /// 3F000 where there is none of that name.

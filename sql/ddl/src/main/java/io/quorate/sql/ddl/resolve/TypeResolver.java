@@ -7,6 +7,7 @@ import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.builtin.LaterBuiltIns;
+import io.quorate.sql.parse.Workaround;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.type.ExtensionTypes;
@@ -77,19 +78,25 @@ public final class TypeResolver {
 
     /// A built-in type.
     public static SqlType resolve(TypeName written) {
-        List<Integer> modifiers = modifiers(written);
+        // An unknown name is reported before its modifiers, as in geometry(point).
+        List<Integer> modifiers =
+                TypeNames.resolve(spelled(written), List.of()) == null
+                        ? List.of()
+                        : modifiers(written);
         // The grammar turns the keyword CHAR into bpchar, so this name was quoted.
         SqlType type =
                 spelled(written).equals(SqlType.CHAR.name()) && modifiers.isEmpty()
                         ? SqlType.CHAR
                         : TypeNames.resolve(spelled(written), modifiers);
         if (type == null) {
-            throw new QuorateException(
-                            ErrorCode.UNDEFINED_OBJECT,
-                            "type \""
-                                    + String.join(".", written.name().parts())
-                                    + "\" does not exist")
-                    .withPosition(written.position());
+            QuorateException error =
+                    new QuorateException(
+                                    ErrorCode.UNDEFINED_OBJECT,
+                                    "type \""
+                                            + String.join(".", written.name().parts())
+                                            + "\" does not exist")
+                            .withPosition(written.position());
+            throw Workaround.suggest(error, "type", written.name().last());
         }
         if (Objects.requireNonNullElse(type.element(), type).sameTypeAs(SqlType.CSTRING)) {
             throw new QuorateException(
