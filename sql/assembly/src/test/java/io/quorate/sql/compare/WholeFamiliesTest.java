@@ -24,6 +24,7 @@ class WholeFamiliesTest {
     private static final String CALLS =
             """
             SELECT format(CASE WHEN aggkind = 'o' THEN 'SELECT %1$I(%3$s) WITHIN GROUP (ORDER BY %4$s)'
+                               WHEN aggkind = 'h' THEN 'SELECT %1$I(%2$s) WITHIN GROUP (ORDER BY %2$s)'
                                WHEN prokind = 'a' AND pronargs = 0 THEN 'SELECT %I(*)'
                                WHEN prokind = 'w' THEN 'SELECT %I(%s) OVER ()'
                                ELSE 'SELECT %I(%s)' END,

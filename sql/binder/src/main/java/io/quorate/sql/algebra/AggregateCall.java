@@ -41,6 +41,11 @@ public record AggregateCall(
         return function().name().contains(".");
     }
 
+    /// Returns how many arguments stand before WITHIN GROUP, or -1 if the call has no such clause.
+    public int directArguments() {
+        return function().isHypothetical() ? order.size() : function().directArguments();
+    }
+
     public SqlType type() {
         return resolved.resultType();
     }

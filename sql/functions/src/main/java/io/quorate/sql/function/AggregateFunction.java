@@ -22,6 +22,11 @@ public record AggregateFunction(
         return directArguments >= 0;
     }
 
+    /// Whether it ranks a row of its direct arguments, which are as many as its ordered ones.
+    public boolean isHypothetical() {
+        return isOrderedSet() && variadic;
+    }
+
     /// Makes accumulators once the types are known, for use by the session of the context.
     @FunctionalInterface
     public interface Factory {

@@ -80,9 +80,7 @@ final class CallBinder implements Subexpressions, OperatorBinder.RoutineCaller, 
         if (json != null && candidates.isEmpty()) {
             return JsonBinder.bind(json, call, expressions.json());
         }
-        if (candidates.isEmpty()) {
-            OrderedSets.refuseHypothetical(call);
-        }
+
         if (call.arguments().stream().anyMatch(this::isOutputMarker)) {
             return bind(withoutOutputMarkers(call), oid);
         }
@@ -218,6 +216,11 @@ final class CallBinder implements Subexpressions, OperatorBinder.RoutineCaller, 
         requireBuiltInSchema(call, written);
         requireExtension(call, written);
         ResolvedRoutine routine = resolveBuiltIn(call, written);
+        if (routine instanceof ResolvedAggregate aggregate
+                && aggregate.function().isHypothetical()
+                && !call.withinGroup().isEmpty()) {
+            return resolved(call, routine, OrderedSets.paired(call, arguments, coercer));
+        }
         List<Expr> coerced =
                 routine instanceof ResolvedRoutine.TypeConversion
                         ? arguments

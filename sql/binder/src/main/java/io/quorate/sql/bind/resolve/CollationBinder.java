@@ -205,6 +205,9 @@ public final class CollationBinder {
             Expression.FunctionCall written,
             AggregateCall call,
             Function<AggregateCall, Expr> place) {
+        if (call.function().isHypothetical()) {
+            return place.apply(OrderedSets.ranking(written, call, binding));
+        }
         ValueLocales by = localesOfExtreme(written, call.resolved());
         if (!by.isEmpty()) {
             Expr key = CollatedExprs.reversibleKey(call.arguments().getFirst(), by);

@@ -119,7 +119,7 @@ public final class Grouping {
 
     /// An ordered-set aggregate computes its direct arguments once for a group.
     private void collectDirect(AggregateCall call) {
-        int direct = Math.max(0, call.function().directArguments());
+        int direct = Math.max(0, call.directArguments());
         for (Expr argument : call.arguments().subList(0, direct)) {
             if (sets.size() > 1 && Exprs.any(argument, each -> each instanceof Expr.ColumnRef)) {
                 throw Errors.unsupported(

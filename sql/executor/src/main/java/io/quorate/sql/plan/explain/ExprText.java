@@ -235,7 +235,7 @@ final class ExprText {
         if (call.distinct()) {
             out.append("DISTINCT ");
         }
-        int direct = call.function().directArguments();
+        int direct = call.directArguments();
         if (direct >= 0) {
             out.append(joined(call.arguments().subList(0, direct), ", "));
             out.append(") WITHIN GROUP (ORDER BY ").append(order(call)).append(')');

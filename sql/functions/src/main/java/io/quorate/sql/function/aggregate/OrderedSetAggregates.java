@@ -25,6 +25,7 @@ final class OrderedSetAggregates {
                 "percentile_cont", signature -> new Percentile(signature, Percentile::between));
         registry.aggregate(
                 "percentile_disc", signature -> new Percentile(signature, Percentile::at));
+        HypotheticalRank.register(registry);
         registry.aggregate("mode", signature -> new Mode(signature.argumentTypes().getLast()));
     }
 

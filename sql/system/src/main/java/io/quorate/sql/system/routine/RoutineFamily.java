@@ -156,7 +156,11 @@ public final class RoutineFamily {
             if (routine instanceof AggregateFunction aggregate) {
                 rows.row()
                         .set("aggfnoid", routine.oid())
-                        .set("aggkind", aggregate.isOrderedSet() ? "o" : "n")
+                        .set(
+                                "aggkind",
+                                aggregate.isHypothetical()
+                                        ? "h"
+                                        : aggregate.isOrderedSet() ? "o" : "n")
                         .set("aggnumdirectargs", Math.max(0, aggregate.directArguments()));
             }
         }
