@@ -37,7 +37,12 @@ final class ReleasedViewsTest {
                 released.forEach((view, columns) ->
                         all.assertThat(current.get(view) + ", ")
                                 .as("%s is released; add new columns at its end", view)
-                                .startsWith(columns + ", ")));
+                                .startsWith(corrected(columns) + ", ")));
+    }
+
+    /// Applies the corrections that the changelog lists: privileges were `text[]`.
+    private static String corrected(String columns) {
+        return columns.replaceAll("(acl|initprivs) text\\[]", "$1 aclitem[]");
     }
 
     /// Without `since`, a relation would hide users' tables, and views over it would be stored that older nodes cannot read.

@@ -24,15 +24,38 @@ import org.junit.jupiter.api.Test;
 final class WholeCatalogTest {
     private static final Path MANUAL = Path.of("../../docs/reference/postgresql/compatibility.md");
 
-    /// Lists all columns. Domains count as their base types, and types that Quorate lacks as their substitutes.
+    /// The columns whose type differs from PostgreSQL's, with both types. No value has the type
+    /// `anyarray` here, and the relations with the other types never have rows.
+    private static final Map<String, List<String>> SUBSTITUTES =
+            Map.of(
+                    "anyarray as text[]",
+                    List.of(
+                            "pg_attribute.attmissingval",
+                            "pg_statistic.stavalues1",
+                            "pg_statistic.stavalues2",
+                            "pg_statistic.stavalues3",
+                            "pg_statistic.stavalues4",
+                            "pg_statistic.stavalues5",
+                            "pg_stats.histogram_bounds",
+                            "pg_stats.most_common_elems",
+                            "pg_stats.most_common_vals",
+                            "pg_stats_ext_exprs.histogram_bounds",
+                            "pg_stats_ext_exprs.most_common_elems",
+                            "pg_stats_ext_exprs.most_common_vals"),
+                    "pg_statistic[] as text[]",
+                    List.of("pg_statistic_ext_data.stxdexpr"),
+                    "pg_ndistinct as bytea",
+                    List.of("pg_statistic_ext_data.stxdndistinct", "pg_stats_ext.n_distinct"),
+                    "pg_dependencies as bytea",
+                    List.of("pg_statistic_ext_data.stxddependencies", "pg_stats_ext.dependencies"),
+                    "pg_mcv_list as bytea",
+                    List.of("pg_statistic_ext_data.stxdmcv"));
+
+    /// Lists all columns, with their types last.
     private static final String COLUMNS =
             """
-            SELECT concat_ws(' ', nspname, relname, relkind, attnum, attname, attnotnull,
-                CASE WHEN name IN ('_aclitem', 'anyarray', '_pg_statistic') THEN '_text'
-                     WHEN name IN ('pg_ndistinct', 'pg_dependencies', 'pg_mcv_list') THEN 'bytea' ELSE name END)
+            SELECT concat_ws(' ', nspname, relkind, attnum, attnotnull, relname || '.' || attname, format_type(atttypid, atttypmod))
             FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace JOIN pg_attribute ON attrelid = c.oid
-            JOIN pg_type t ON t.oid = atttypid LEFT JOIN pg_type b ON b.oid = t.typbasetype,
-            LATERAL (SELECT coalesce(b.typname, t.typname)::text) x (name)
             WHERE relkind IN ('r', 'v') AND attnum > 0 AND relname <> 'pg_stat_statements'
                 AND (relname, attname) NOT IN (('pg_auth_members', 'inherit_option'), ('pg_auth_members', 'set_option'))
             """;
@@ -73,13 +96,28 @@ final class WholeCatalogTest {
             for (String query : List.of(COLUMNS, READERS)) {
                 assertThat(Statements.answer(session, query).stream().sorted().toList())
                         .hasSizeGreaterThan(200)
-                        .isEqualTo(postgres.transcribe(query).stream().sorted().toList());
+                        .isEqualTo(
+                                postgres.transcribe(query).stream()
+                                        .map(WholeCatalogTest::withSubstitute)
+                                        .sorted()
+                                        .toList());
             }
         }
         for (String name : rows("SELECT oid::regclass FROM pg_class")) {
             assertThat(Statements.answer(session, "SELECT count(*) FROM " + name))
                     .startsWith("count");
         }
+    }
+
+    private static String withSubstitute(String line) {
+        for (Map.Entry<String, List<String>> each : SUBSTITUTES.entrySet()) {
+            String[] types = each.getKey().split(" as ", 2);
+            if (each.getValue().stream()
+                    .anyMatch(column -> line.endsWith(" " + column + " " + types[0]))) {
+                return line.substring(0, line.length() - types[0].length()) + types[1];
+            }
+        }
+        return line;
     }
 
     @Test

@@ -45,4 +45,23 @@ class StoredTextTest {
                 .hasSize(1);
         assertThatThrownBy(() -> database.bind(sql)).hasMessageContaining("does not exist");
     }
+
+    /// The privilege columns of the catalogs were `text[]` when earlier releases stored their views.
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SELECT (ARRAY['=r/a'::aclitem])[1] LIKE '=r%'",
+                "SELECT '=r/a'::text = ANY (ARRAY['=r/a'::aclitem])",
+                "SELECT ARRAY['=r/a'::aclitem] @> '{}'::text[]",
+                "SELECT coalesce(ARRAY['=r/a'::aclitem], '{}'::text[]) IS NULL",
+                "SELECT split_part('=r/a'::aclitem, '=', 1) = ''"
+            })
+    void onlyStoredTextTakesPrivilegesAsText(String sql) {
+        TestDatabase database = new TestDatabase();
+
+        assertThat(database.bindStored(sql).columns())
+                .extracting(OutputColumn::type)
+                .containsExactly(SqlType.BOOL);
+        assertThatThrownBy(() -> database.bind(sql)).hasMessageContaining("aclitem");
+    }
 }

@@ -243,13 +243,15 @@ final class LaterBuiltInsTest {
                 .collect(Collectors.joining(", ", name + "(", ")"));
     }
 
-    /// Replaces pseudo-types, and the types of extensions that are not installed.
+    /// Replaces pseudo-types, the types of extensions that are not installed, and those that need the upgrade.
     private static List<String> declarable(List<SqlType> types) {
         return types.stream()
                 .map(type ->
                         Objects.requireNonNullElse(type.element(), type).category()
                                                 == TypeCategory.PSEUDO
                                         || Types.byName(type.name()) == null
+                                        || BuiltIn.TYPE.since(type.oid())
+                                                >= ClusterFeature.LATER_NAMES.since()
                                 ? "refcursor"
                                 : type.format())
                 .toList();

@@ -92,7 +92,7 @@ public record DeclaredType(
         return column instanceof SystemView.SystemColumn
                         && Collation.appliesTo(column.type())
                         && schema.hasLocaleRules()
-                ? of(0, Collation.C)
+                ? of(column.domain(), Collation.C)
                 : own.ofType(column.type(), schema);
     }
 

@@ -14,6 +14,7 @@ import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor.Grant;
 import io.quorate.sql.catalog.part.RightsDescriptor.Kind;
 import io.quorate.sql.catalog.part.RightsDescriptor.Right;
+import io.quorate.sql.type.value.AclItem;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -104,13 +105,17 @@ public final class Acls {
 
     /// As `bob=r*w/quorate`.
     public static String item(Schema schema, Grant grant) {
-        StringBuilder item = new StringBuilder(shown(schema, grant.grantee())).append('=');
+        StringBuilder item = new StringBuilder();
         for (Right right : Right.values()) {
             if (grant.rights().contains(right)) {
                 item.append(right.letter()).append(grant.grantable().contains(right) ? "*" : "");
             }
         }
-        return item.append('/').append(shown(schema, grant.grantor())).toString();
+        return new AclItem(
+                        shown(schema, grant.grantee()),
+                        item.toString(),
+                        shown(schema, grant.grantor()))
+                .toString();
     }
 
     /// By the number that grants know each by.
@@ -189,7 +194,6 @@ public final class Acls {
             return "";
         }
         RoleDescriptor found = RoleDirectory.find(schema, role);
-        String name = found == null ? Long.toString(role) : found.name();
-        return name.matches("\\w+") ? name : '"' + name.replace("\"", "\"\"") + '"';
+        return found == null ? Long.toString(role) : found.name();
     }
 }

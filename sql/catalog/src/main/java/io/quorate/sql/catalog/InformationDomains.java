@@ -47,7 +47,7 @@ public final class InformationDomains {
         return null;
     }
 
-    static @Nullable DomainType named(String name) {
+    public static @Nullable DomainType named(String name) {
         return ALL.stream().filter(each -> each.name().equals(name)).findAny().orElse(null);
     }
 

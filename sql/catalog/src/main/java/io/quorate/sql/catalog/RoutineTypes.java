@@ -23,6 +23,7 @@ public final class RoutineTypes {
     public static final List<SqlType> WITHOUT_VALUES =
             List.of(
                     TRIGGER,
+                    pseudo(2280, "language_handler", 4),
                     pseudo(2281, "internal", 8),
                     pseudo(269, "table_am_handler", 4),
                     pseudo(325, "index_am_handler", 4));

@@ -173,8 +173,12 @@ public record SystemView(
         return records;
     }
 
-    public record SystemColumn(String name, SqlType type, boolean notNull)
-            implements RelationColumn {}
+    public record SystemColumn(String name, SqlType type, boolean notNull, long domain)
+            implements RelationColumn {
+        public SystemColumn(String name, SqlType type, boolean notNull) {
+            this(name, type, notNull, 0);
+        }
+    }
 
     /// What a view may look at.
     ///

@@ -60,7 +60,7 @@ public final class SettingDependence {
             case TEXT, VARCHAR, BPCHAR, CITEXT, CHAR, NAME, UNKNOWN, BYTEA, BIT, VARBIT, UUID ->
                     true;
             case JSON, JSONB, JSONPATH, VECTOR, VOID -> true;
-            case CUSTOM -> !type.sameTypeAs(SqlType.TID);
+            case CUSTOM -> !type.sameTypeAs(SqlType.TID) && !type.sameTypeAs(SqlType.ACLITEM);
         };
     }
 

@@ -182,7 +182,9 @@ record Answers(CatalogNames names, Definitions definitions) {
         return switch (function) {
             case "pg_get_functiondef",
                     "pg_get_function_sqlbody",
+                    "pg_get_statisticsobjdef",
                     "pg_get_statisticsobjdef_columns",
+                    "pg_get_statisticsobjdef_expressions",
                     "pg_conversion_is_visible",
                     "pg_statistics_obj_is_visible" ->
                     null;

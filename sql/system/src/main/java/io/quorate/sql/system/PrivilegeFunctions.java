@@ -21,13 +21,16 @@ import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor.Grant;
 import io.quorate.sql.catalog.part.RightsDescriptor.Kind;
 import io.quorate.sql.catalog.part.RightsDescriptor.Right;
+import io.quorate.sql.function.system.AclFunctions;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypedDatum;
+import io.quorate.sql.type.value.AclItem;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
@@ -37,15 +40,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// `has_table_privilege` and its relatives, `pg_has_role`, `row_security_active`, `acldefault` and `aclexplode`. An object that is given by an
+/// `has_table_privilege` and its relatives, `pg_has_role`, `row_security_active`, and the functions on `aclitem` that name roles. An object that is given by an
 /// unknown oid gives null, and by an unknown name an error.
 ///
 /// @param schema in which objects are looked up
 /// @param asker the session's role
 public record PrivilegeFunctions(Schema schema, ObjectNames names, Principal asker) {
     private static final Pattern INQUIRY = Pattern.compile("has_(\\w+)_privilege");
-    private static final Pattern ITEM =
-            Pattern.compile("(\"(?:[^\"]|\"\")*+\"|\\w*)=([a-zA-Z*]*)/(\"(?:[^\"]|\"\")*+\"|\\w+)");
     private static final String GRANT_OPTION = " WITH GRANT OPTION";
 
     /// No grant allows these on a system relation.
@@ -55,6 +56,7 @@ public record PrivilegeFunctions(Schema schema, ObjectNames names, Principal ask
     public static boolean answers(String function) {
         return function.startsWith("has_")
                 || function.startsWith("acl")
+                || function.equals("makeaclitem")
                 || function.equals("pg_has_role")
                 || function.equals("row_security_active");
     }
@@ -67,6 +69,13 @@ public record PrivilegeFunctions(Schema schema, ObjectNames names, Principal ask
                         .toList();
         if (function.equals("acldefault")) {
             return usual((String) given.get(0), (Long) given.get(1));
+        }
+        if (function.equals("makeaclitem")) {
+            return makeItem(
+                    (Long) given.get(0),
+                    (Long) given.get(1),
+                    (String) given.get(2),
+                    (Boolean) given.get(3));
         }
         if (function.equals("aclexplode")) {
             return explode((SqlArray) given.getFirst());
@@ -317,43 +326,38 @@ public record PrivilegeFunctions(Schema schema, ObjectNames names, Principal ask
             grants = Acls.listedOnTable(schema, owner, grants);
         }
         return SqlArray.of(
-                SqlType.TEXT, grants.stream().map(grant -> Acls.item(schema, grant)).toList());
+                SqlType.ACLITEM, grants.stream().map(grant -> Acls.item(schema, grant)).toList());
     }
 
     /// Records of grantor, grantee, privilege and whether it is grantable.
     private Iterator<?> explode(SqlArray items) {
         List<List<TypedDatum>> rows = new ArrayList<>();
         for (Object each : items.toArray()) {
-            Matcher item = ITEM.matcher(String.valueOf(each));
-            if (!item.matches()) {
-                throw new QuorateException(
-                        ErrorCode.INVALID_TEXT_REPRESENTATION,
-                        "invalid ACL item: \"" + each + "\"");
-            }
+            AclItem item = AclFunctions.itemOf(each);
             for (Right right : Right.values()) {
-                if (item.group(2).indexOf(right.letter()) >= 0) {
+                if (item.has(right.letter())) {
                     rows.add(
                             List.of(
-                                    new TypedDatum(SqlType.OID, roleInItem(item.group(3))),
-                                    new TypedDatum(SqlType.OID, roleInItem(item.group(1))),
+                                    new TypedDatum(SqlType.OID, roleInItem(item.grantor())),
+                                    new TypedDatum(SqlType.OID, roleInItem(item.grantee())),
                                     new TypedDatum(SqlType.TEXT, right.name()),
                                     new TypedDatum(
-                                            SqlType.BOOL,
-                                            item.group(2).contains(right.letter() + "*"))));
+                                            SqlType.BOOL, item.hasGrantOption(right.letter()))));
                 }
             }
         }
         return rows.iterator();
     }
 
-    private long roleInItem(String written) {
-        return written.isEmpty()
-                ? RightsDescriptor.PUBLIC
-                : role(
-                        written.startsWith("\"")
-                                ? written.substring(1, written.length() - 1).replace("\"\"", "\"")
-                                : written,
-                        false);
+    private long roleInItem(String name) {
+        return name.isEmpty() ? RightsDescriptor.PUBLIC : role(name, false);
+    }
+
+    private String makeItem(long grantee, long grantor, String privileges, boolean isGrantable) {
+        Set<Right> rights = EnumSet.noneOf(Right.class);
+        var _ = any(privileges, EnumSet.allOf(Right.class), (right, _) -> rights.add(right));
+        return Acls.item(
+                schema, new Grant(grantee, grantor, 0, rights, isGrantable ? rights : Set.of()));
     }
 
     private long role(Object named, boolean mayBePublic) {

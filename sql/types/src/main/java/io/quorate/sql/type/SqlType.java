@@ -146,6 +146,8 @@ public record SqlType(
 
     public static final SqlType JSON = base(114, "json", TypeKind.JSON, TypeCategory.USER, -1, 199);
     public static final SqlType XML = base(142, "xml", TypeKind.CUSTOM, TypeCategory.USER, -1, 143);
+    public static final SqlType ACLITEM =
+            base(1033, "aclitem", TypeKind.CUSTOM, TypeCategory.USER, 12, 1034);
     public static final SqlType JSONB =
             base(3802, "jsonb", TypeKind.JSONB, TypeCategory.USER, -1, 3807);
 

@@ -100,6 +100,7 @@ public final class Types {
                         SqlType.FLOAT8,
                         SqlType.UNKNOWN,
                         SqlType.MONEY,
+                        SqlType.ACLITEM,
                         SqlType.BPCHAR,
                         SqlType.VARCHAR,
                         SqlType.DATE,

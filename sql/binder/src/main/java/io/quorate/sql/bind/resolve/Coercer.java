@@ -21,6 +21,7 @@ import io.quorate.sql.type.TypeCategory;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.cast.Casts;
 import io.quorate.sql.type.cast.TypedLiteral;
+import io.quorate.sql.type.value.AclItem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -82,6 +83,9 @@ public final class Coercer {
 
     /// Null where the context allows no way.
     public @Nullable Expr toOrNull(Expr expr, SqlType type, CastContext context, int position) {
+        if (context == CastContext.IMPLICIT && isStoredPrivilege(expr.type())) {
+            return toOrNull(expr, type, CastContext.ASSIGNMENT, position);
+        }
         SqlType source = expr.type();
         Coercion toParent = ParentRows.find(source, type, binding.context().schema());
         if (toParent != null) {
@@ -320,7 +324,8 @@ public final class Coercer {
         SqlType common = CommonType.selectOrNull(types, casts);
         return common != null
                 ? common
-                : CommonType.selectOrNull(types.stream().map(this::withoutRowType).toList(), casts);
+                : CommonType.selectOrNull(
+                        types.stream().map(this::asInOlderReleases).toList(), casts);
     }
 
     /// Resolves a function or operator. If none takes the arguments, relations' rows count as anonymous records,
@@ -330,7 +335,7 @@ public final class Coercer {
         try {
             return Errors.at(position, () -> resolution.apply(arguments));
         } catch (QuorateException error) {
-            List<SqlType> anonymous = arguments.stream().map(this::withoutRowType).toList();
+            List<SqlType> anonymous = arguments.stream().map(this::asInOlderReleases).toList();
             if (error.code() != ErrorCode.UNDEFINED_FUNCTION || anonymous.equals(arguments)) {
                 throw error;
             }
@@ -343,7 +348,11 @@ public final class Coercer {
         }
     }
 
-    private SqlType withoutRowType(SqlType type) {
+    /// Returns the type that a value had in older releases. Their stored queries also took privileges as text.
+    private SqlType asInOlderReleases(SqlType type) {
+        if (isStoredPrivilege(type)) {
+            return type.isArray() ? SqlType.TEXT_ARRAY : SqlType.TEXT;
+        }
         SqlType own = Objects.requireNonNullElse(type.element(), type);
         if (!own.hasKnownFields() || binding.context().schema().rowType(own.oid()) == null) {
             return type;
@@ -351,6 +360,10 @@ public final class Coercer {
         return type.isArray()
                 ? Objects.requireNonNull(SqlType.arrayOf(SqlType.RECORD))
                 : SqlType.RECORD;
+    }
+
+    private boolean isStoredPrivilege(SqlType type) {
+        return AclItem.isTypeOrArray(type) && binding.readsStoredQuery();
     }
 
     /// To the type that several expressions share; the message is [CommonType]'s kind.

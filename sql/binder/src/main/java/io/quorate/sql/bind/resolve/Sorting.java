@@ -24,7 +24,7 @@ public final class Sorting {
 
     /// 42883 for a key by whose values nothing can be grouped.
     public static void requireEquality(SqlType type, int position) {
-        if (!Datums.isComparable(type)) {
+        if (!Datums.hasEquality(type)) {
             throw Errors.error(
                     ErrorCode.UNDEFINED_FUNCTION,
                     "could not identify an equality operator for type " + type.format(),

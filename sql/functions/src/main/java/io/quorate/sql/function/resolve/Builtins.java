@@ -37,6 +37,7 @@ import io.quorate.sql.function.regex.PatternFunctions;
 import io.quorate.sql.function.regex.RegexSearches;
 import io.quorate.sql.function.registry.Comparisons;
 import io.quorate.sql.function.registry.Registry;
+import io.quorate.sql.function.system.AclFunctions;
 import io.quorate.sql.function.system.CatalogCalls;
 import io.quorate.sql.function.system.EnumFunctions;
 import io.quorate.sql.function.system.Identifiers;
@@ -117,6 +118,7 @@ final class Builtins {
         UnsignedFunctions.register(registry);
         MoneyFunctions.register(registry);
         CatalogCalls.register(registry);
+        AclFunctions.register(registry);
         ModifierFunctions.register(registry);
         Aggregates.register(registry);
         JsonAggregates.register(registry);

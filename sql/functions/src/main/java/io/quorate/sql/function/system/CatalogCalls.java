@@ -23,6 +23,7 @@ public final class CatalogCalls {
             List.of(
                     "acldefault",
                     "aclexplode",
+                    "makeaclitem",
                     "inet_client_addr",
                     "inet_client_port",
                     "inet_server_addr",
@@ -94,7 +95,9 @@ public final class CatalogCalls {
                     "pg_get_partkeydef",
                     "pg_get_ruledef",
                     "pg_get_ruledef_ext",
+                    "pg_get_statisticsobjdef",
                     "pg_get_statisticsobjdef_columns",
+                    "pg_get_statisticsobjdef_expressions",
                     "pg_get_triggerdef",
                     "pg_get_triggerdef_ext",
                     "pg_opclass_is_visible",

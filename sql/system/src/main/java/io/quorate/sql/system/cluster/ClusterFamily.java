@@ -42,6 +42,13 @@ import java.util.TreeMap;
 
 /// What stands above tables: schemas, databases, extensions, tablespaces, languages, settings.
 public final class ClusterFamily {
+    private static final long PLPGSQL_CALL_HANDLER = 13_560;
+    private static final long PLPGSQL_INLINE_HANDLER = 13_561;
+
+    /// The oid of each language's validator, as `support-functions.tsv` lists it.
+    private static final Map<String, Long> VALIDATORS =
+            Map.of("internal", 2_246L, "c", 2_247L, "sql", 2_248L, "plpgsql", 13_562L);
+
     /// PostgreSQL's number of UTF8.
     private static final long UTF8 = 6;
 
@@ -228,10 +235,14 @@ public final class ClusterFamily {
     }
 
     private static void language(RowSet rows, long oid, String name, boolean trusted) {
+        boolean isProcedural = oid == Oids.PLPGSQL_LANGUAGE;
         rows.row()
                 .set("oid", oid)
                 .set("lanname", name)
-                .set("lanispl", oid == Oids.PLPGSQL_LANGUAGE)
+                .set("lanispl", isProcedural)
+                .set("lanplcallfoid", isProcedural ? PLPGSQL_CALL_HANDLER : 0)
+                .set("laninline", isProcedural ? PLPGSQL_INLINE_HANDLER : 0)
+                .set("lanvalidator", VALIDATORS.get(name))
                 .set("lanowner", Oids.SUPERUSER)
                 .set("lanpltrusted", trusted);
     }

@@ -55,10 +55,12 @@ public final class InformationColumns {
             Predicate<Principal> readers = Readers.of(shape);
             int number = 0;
             for (RelationColumn column : shape.columns()) {
-                column(rows, shape.schema(), shape.name(), ++number, column)
-                        .visibleTo(readers)
-                        .setYesNo("is_identity", false)
-                        .setYesNo("is_updatable", false);
+                RowSet.Row row =
+                        column(rows, shape.schema(), shape.name(), ++number, column)
+                                .visibleTo(readers)
+                                .setYesNo("is_identity", false)
+                                .setYesNo("is_updatable", false);
+                setDomain(row, schema.type(column.domain()));
             }
         }
         for (ViewDescriptor view : rows.subjects().views()) {

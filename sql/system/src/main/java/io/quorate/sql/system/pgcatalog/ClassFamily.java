@@ -303,7 +303,7 @@ public final class ClassFamily {
         }
     }
 
-    private static long typeOid(ColumnDescriptor column) {
+    private static long typeOid(RelationColumn column) {
         return column.domain() == 0 ? column.type().oid() : column.domain();
     }
 
@@ -327,7 +327,8 @@ public final class ClassFamily {
 
     private void columns(RowSet rows, long relation, List<? extends RelationColumn> columns) {
         for (int i = 0; i < columns.size(); i++) {
-            column(rows, relation, i + 1, columns.get(i));
+            RelationColumn column = columns.get(i);
+            column(rows, relation, i + 1, column).set("atttypid", typeOid(column));
         }
     }
 

@@ -145,7 +145,8 @@ public record Definitions(CatalogNames names, SessionFormat format, Binder binde
                                                         column.type().sameTypeAs(type.type())
                                                                 || column.type().oid()
                                                                         == type.type().arrayOid()));
-        List<OutputColumn> outputs = possible ? outputs(view.query()) : List.of();
+        boolean isRecorded = view.columns().stream().anyMatch(column -> column.domain() != 0);
+        List<OutputColumn> outputs = possible || isRecorded ? outputs(view.query()) : List.of();
         return outputs.isEmpty()
                 ? Collections.nCopies(view.columns().size(), 0L)
                 : outputs.stream().map(column -> column.declared().domain()).toList();

@@ -303,6 +303,6 @@ public final class RoleFamily {
 
     static SqlArray items(Schema schema, List<Grant> grants) {
         return SqlArray.of(
-                SqlType.TEXT, grants.stream().map(grant -> Acls.item(schema, grant)).toList());
+                SqlType.ACLITEM, grants.stream().map(grant -> Acls.item(schema, grant)).toList());
     }
 }

@@ -1,11 +1,13 @@
 package io.quorate.sql.system.view;
 
 import io.quorate.common.check.Check;
+import io.quorate.sql.catalog.InformationDomains;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.SystemView.Readership;
 import io.quorate.sql.catalog.SystemView.SystemColumn;
 import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.catalog.SystemView.Traits;
+import io.quorate.sql.catalog.TypeDescriptor.DomainType;
 import io.quorate.sql.catalog.dialect.PostgresVersion;
 import io.quorate.sql.type.ResourceLines;
 import io.quorate.sql.type.SqlType;
@@ -132,6 +134,11 @@ public record Shape(
         int blank = text.indexOf(' ');
         boolean notNull = text.endsWith("!");
         String typeName = text.substring(blank + 1, text.length() - (notNull ? 1 : 0));
+        DomainType domain = InformationDomains.named(typeName);
+        if (domain != null) {
+            return new SystemColumn(
+                    text.substring(0, blank), domain.type().withTypmod(-1), notNull, domain.oid());
+        }
         SqlType type = Check.present(Types.byName(typeName), "a known type: " + text);
         return new SystemColumn(text.substring(0, blank), type, notNull);
     }

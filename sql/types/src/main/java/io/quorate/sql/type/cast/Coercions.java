@@ -82,7 +82,7 @@ final class Coercions {
                 case TIMETZ, ARRAY, RECORD, ENUM -> true;
                 case INTERVAL -> true;
                 case BIT, VARBIT, UNSIGNED8, MONEY -> false;
-                case CUSTOM -> type.sameTypeAs(SqlType.TID);
+                case CUSTOM -> type.sameTypeAs(SqlType.TID) || type.sameTypeAs(SqlType.ACLITEM);
                 case RANGE, MULTIRANGE -> true;
                 case BOOL, INT2, INT4, INT8, NUMERIC, TEXT, VARCHAR, BPCHAR, CITEXT, CHAR, NAME ->
                         false;

@@ -30,10 +30,16 @@ public final class Datums {
         return element != null
                 ? isComparable(element)
                 : type.kind() != TypeKind.JSON
-                        && !ExtensionTypes.isLtreeQuery(type)
+                        && !ExtensionTypes.isQuery(type)
                         && type.kind() != TypeKind.JSONPATH
                         && !type.sameTypeAs(SqlType.XML)
+                        && !type.sameTypeAs(SqlType.ACLITEM)
                         && !SnapshotTypes.contains(type);
+    }
+
+    /// Whether values of the type can be grouped. `aclitem` has equality but no order.
+    public static boolean hasEquality(SqlType type) {
+        return isComparable(type) || AclItem.isTypeOrArray(type);
     }
 
     /// Negative, zero or positive as PostgreSQL's default btree order has it.

@@ -30,6 +30,7 @@ public final class ValueForms {
                     Map.entry(ExtensionTypes.VECTOR.oid(), new VectorForm(ExtensionTypes.VECTOR)),
                     Map.entry(ExtensionTypes.HALFVEC.oid(), new VectorForm(ExtensionTypes.HALFVEC)),
                     Map.entry(SqlType.XML.oid(), new XmlForm()),
+                    Map.entry(SqlType.ACLITEM.oid(), new AclItemForm()),
                     Map.entry(TextSearchTypes.TSVECTOR.oid(), new TsVectorForm()),
                     Map.entry(TextSearchTypes.TSQUERY.oid(), new TsQueryForm()),
                     Map.entry(SnapshotTypes.PG_SNAPSHOT.oid(), new XidSnapshotForm()),

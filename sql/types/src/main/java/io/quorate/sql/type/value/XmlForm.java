@@ -7,11 +7,10 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.text.CharacterEncoding;
 import io.quorate.sql.type.SessionFormat;
-import io.quorate.sql.type.ValueForm;
 import java.util.regex.Matcher;
 
 /// The forms of `xml`. A value is its text, as a `String`.
-final class XmlForm extends ValueForm<String> {
+final class XmlForm extends UnorderedTextForm {
     @Override
     public String parse(String text) {
         XmlSyntax.check(text);
@@ -38,11 +37,6 @@ final class XmlForm extends ValueForm<String> {
         return body.startsWith("\n") ? body.substring(1) : body;
     }
 
-    @Override
-    public void write(String value, ByteWriter out) {
-        out.putUtf8(value);
-    }
-
     /// The binary form would have to declare another encoding than UTF-8.
     @Override
     public void send(String value, ByteWriter out, SessionFormat session) {
@@ -60,32 +54,5 @@ final class XmlForm extends ValueForm<String> {
     @Override
     public String read(ByteReader in) {
         return parse(CharacterEncoding.UTF8.decode(in.getRaw(in.remaining())));
-    }
-
-    @Override
-    public String readStored(ByteReader in) {
-        return in.getRaw(in.remaining()).toUtf8();
-    }
-
-    @Override
-    public void writeKey(String value, ByteWriter out) {
-        out.putString(value);
-    }
-
-    @Override
-    public String readKey(ByteReader in) {
-        return in.getString();
-    }
-
-    /// The order of the keys, which SQL does not offer.
-    @Override
-    public int compare(String left, String right) {
-        return keyOf(left).compareTo(keyOf(right));
-    }
-
-    private ByteSlice keyOf(String value) {
-        ByteWriter out = new ByteWriter();
-        writeKey(value, out);
-        return out.intoSlice();
     }
 }
