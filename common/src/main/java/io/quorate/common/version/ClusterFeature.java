@@ -30,6 +30,9 @@ public enum ClusterFeature {
     QUEUED_PREWRITES(8, "a lock that is queued behind another one"),
     UNREAD_VALUES(8, "a pushdown that returns references to long values"),
     FOLLOWER_SCANS(8, "a read that another node sends to a follower"),
+    DECLARED_METHODS(8, "an ordered index that records its access method"),
+    ADJACENT_EXCLUSIONS(8, "an exclusion constraint on adjacent ranges"),
+    INVERTED_INCLUDES(8, "a GiST index with included columns"),
     ;
 
     private final int since;

@@ -31,14 +31,19 @@ public final class QueryArguments {
                 action.accept(row);
             }
         } catch (QuorateException error) {
-            // A position would point into the client's statement.
-            throw error.position() > 0
-                    ? BodyRunner.within(error, "SQL statement \"" + query + "\"")
-                    : error;
+            throw located(error, query);
         }
     }
 
-    private static BodyStatement only(BodyRunner runner, String query) {
+    /// Replaces an error's position, which would point into the client's statement, by the query.
+    public static QuorateException located(QuorateException error, String query) {
+        return error.position() > 0
+                ? BodyRunner.within(error, "SQL statement \"" + query + "\"")
+                : error;
+    }
+
+    /// Parses a query. Throws 42P11 unless the text is one statement.
+    public static BodyStatement only(BodyRunner runner, String query) {
         List<BodyStatement> statements = new ArrayList<>();
         runner.forEachStatement(query, statements::add);
         if (statements.size() != 1) {

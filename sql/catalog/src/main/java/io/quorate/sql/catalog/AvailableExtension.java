@@ -81,8 +81,22 @@ public enum AvailableExtension {
                     "citext_pattern_ge",
                     "citext_smaller",
                     "citext_larger")),
+    BLOOM("bloom", "1.0", "bloom access method - signature file based index", Set.of()),
     BTREE_GIN("btree_gin", "1.3", "support for indexing common datatypes in GIN", Set.of()),
     BTREE_GIST("btree_gist", "1.7", "support for indexing common datatypes in GiST", Set.of()),
+    FUZZYSTRMATCH(
+            "fuzzystrmatch",
+            "1.1",
+            "determine similarities and distance between strings",
+            Set.of(
+                    "levenshtein",
+                    "levenshtein_less_equal",
+                    "metaphone",
+                    "soundex",
+                    "text_soundex",
+                    "difference",
+                    "dmetaphone",
+                    "dmetaphone_alt")),
     HSTORE(
             "hstore",
             "1.8",
@@ -125,6 +139,33 @@ public enum AvailableExtension {
                     "hstore_hash",
                     "hstore_hash_extended",
                     "hstore_send")),
+    INTARRAY(
+            "intarray",
+            "1.5",
+            "functions, operators, and index support for 1-D arrays of integers",
+            Set.of(
+                    "boolop",
+                    "rboolop",
+                    "_int_contains",
+                    "_int_contained",
+                    "_int_overlap",
+                    "_int_same",
+                    "_int_different",
+                    "_int_union",
+                    "_int_inter",
+                    "intset",
+                    "icount",
+                    "sort",
+                    "sort_asc",
+                    "sort_desc",
+                    "uniq",
+                    "idx",
+                    "subarray",
+                    "intarray_push_elem",
+                    "intarray_push_array",
+                    "intarray_del_elem",
+                    "intset_union_elem",
+                    "intset_subtract")),
     LO("lo", "1.1", "Large Object maintenance", Set.of()),
     LTREE(
             "ltree",
@@ -173,6 +214,7 @@ public enum AvailableExtension {
                     "_ltree_extract_risparent",
                     "_ltq_extract_regex",
                     "_ltxtq_extract_exec")),
+    MODDATETIME("moddatetime", "1.0", "functions for tracking last modification time", Set.of()),
     PG_CRON("pg_cron", "1.4-1", "Job scheduler for PostgreSQL", Set.of()),
     PG_TRGM(
             "pg_trgm",
@@ -195,6 +237,11 @@ public enum AvailableExtension {
                     "strict_word_similarity_commutator_op",
                     "strict_word_similarity_dist_op",
                     "strict_word_similarity_dist_commutator_op")),
+    TABLEFUNC(
+            "tablefunc",
+            "1.0",
+            "functions that manipulate whole tables, including crosstab",
+            Set.of()),
     UNACCENT("unaccent", "1.1", "text search dictionary that removes accents", Set.of("unaccent")),
     /// Its view and function work without it; monitoring tools look for it all the same.
     PG_STAT_STATEMENTS(
@@ -263,7 +310,9 @@ public enum AvailableExtension {
     private static final int UNACCENT_OIDS = 14_150;
     private static final int LTREE_OIDS = 14_200;
     private static final int VECTOR_OIDS = 14_400;
-    private static final int OIDS_END = 14_700;
+    private static final int INTARRAY_OIDS = 14_700;
+    private static final int FUZZYSTRMATCH_OIDS = 14_800;
+    private static final int OIDS_END = 14_900;
 
     private static final int CITEXT_OIDS = 13_700;
     private static final int CITEXT_OIDS_END = 13_800;
@@ -359,9 +408,8 @@ public enum AvailableExtension {
 
     /// Whether the members of the extension are not built in, but ordinary objects that a SQL script creates.
     public static boolean hasScript(String name) {
-        return name.equals(LO.sqlName)
-                || name.equals(PG_CRON.sqlName)
-                || name.equals(AMCHECK.sqlName);
+        return Stream.of(AMCHECK, LO, MODDATETIME, PG_CRON, TABLEFUNC)
+                .anyMatch(each -> each.sqlName.equals(name));
     }
 
     /// Whether it can be moved to another schema.
@@ -370,7 +418,7 @@ public enum AvailableExtension {
     }
 
     public boolean needsSuperuser() {
-        return this == AMCHECK || this == PG_CRON;
+        return this == AMCHECK || this == BLOOM || this == MODDATETIME || this == PG_CRON;
     }
 
     /// Names the member functions that PUBLIC may not execute when the extension is new.
@@ -436,6 +484,9 @@ public enum AvailableExtension {
         if (oid < HSTORE_OIDS || oid >= OIDS_END) {
             return null;
         }
+        if (oid >= INTARRAY_OIDS) {
+            return oid < FUZZYSTRMATCH_OIDS ? INTARRAY : FUZZYSTRMATCH;
+        }
         if (oid >= LTREE_OIDS) {
             return oid < VECTOR_OIDS ? LTREE : VECTOR;
         }
@@ -459,7 +510,7 @@ public enum AvailableExtension {
 
     /// Whether an extension with operators is installed in that schema.
     public static boolean hasOperators(String namespace, Schema schema) {
-        return Stream.of(CITEXT, HSTORE, LTREE, PG_TRGM, VECTOR)
+        return Stream.of(CITEXT, HSTORE, INTARRAY, LTREE, PG_TRGM, VECTOR)
                 .anyMatch(each -> each.isIn(namespace, schema));
     }
 

@@ -108,6 +108,12 @@ record TableReferences(TableDescriptor table, References out) {
                 }
             }
         }
+        if (index.methodName().equals(IndexAttribute.DeclaredMethod.BLOOM)) {
+            out.add(
+                    self,
+                    new Reference.NamedExtension(AvailableExtension.BLOOM.sqlName()),
+                    Type.NORMAL);
+        }
         IndexAttribute.Exclusion exclusion = index.attribute(IndexAttribute.Exclusion.class);
         if (exclusion != null && exclusion.isGist()) {
             for (ColumnDescriptor column : table.columns()) {

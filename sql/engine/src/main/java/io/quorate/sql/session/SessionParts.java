@@ -62,6 +62,7 @@ import io.quorate.sql.session.state.SessionPositions;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.stored.CommandCode;
 import io.quorate.sql.session.stored.StoredCode;
+import io.quorate.sql.session.tablefunc.TableFunctions;
 import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.sql.session.transaction.StandbyGuard;
 import io.quorate.sql.session.transaction.UndoLog;
@@ -281,7 +282,11 @@ final class SessionParts implements AutoCloseable {
                                         runner.get(),
                                         services.planning().binder(),
                                         services.planning().planner()));
-        return routine -> AmcheckFunctions.includes(routine) ? amcheck : cron;
+        Language tablefunc = new TableFunctions();
+        return routine ->
+                AmcheckFunctions.includes(routine)
+                        ? amcheck
+                        : TableFunctions.includes(routine) ? tablefunc : cron;
     }
 
     /// Whether the session is a node's own, or a superuser's in one of Quorate's commands.

@@ -199,7 +199,8 @@ public final class ExclusionChecker {
         GuardKeys keys = new GuardKeys();
         for (Values row : rows) {
             Cancellation.step();
-            if (row.ranges().isEmpty() || guardedRows > ROWS_WITH_CELLS_MAX) {
+            // Adjacent ranges need not share a cell.
+            if (row.overlaps() == 0 || guardedRows > ROWS_WITH_CELLS_MAX) {
                 keys.addGroup(row.group());
             } else {
                 keys.add(row.group(), row.ranges().getFirst());

@@ -28,15 +28,21 @@ public final class ExclusionIndex {
     private final int[] positions;
     private final int equalities;
 
+    /// How many of the range columns, which come first among them, are compared by `&&`.
+    private final int overlaps;
+
     /// The constrained values of a row that has no NULL and no empty range among them.
     ///
     /// @param group the key prefix for its `=` columns
     /// @param position the key prefix for all its columns
-    /// @param ranges for each `&&` column, its disjoint ranges in order
-    record Values(ByteSlice group, ByteSlice position, List<List<Range>> ranges) {
+    /// @param ranges for each range column, its disjoint ranges in order
+    /// @param overlaps how many of those columns are compared by `&&`; the rest are compared by `-|-`
+    record Values(ByteSlice group, ByteSlice position, List<List<Range>> ranges, int overlaps) {
         boolean conflictsWith(Values other) {
             for (int i = 0; i < ranges.size(); i++) {
-                if (!overlap(ranges.get(i), other.ranges.get(i))) {
+                if (i < overlaps
+                        ? !overlap(ranges.get(i), other.ranges.get(i))
+                        : !isAdjacent(i, other)) {
                     return false;
                 }
             }
@@ -49,7 +55,17 @@ public final class ExclusionIndex {
                     || (!ranges.isEmpty()
                             && ranges.getFirst()
                                     .getLast()
-                                    .isBefore(later.ranges.getFirst().getFirst()));
+                                    .isBefore(later.ranges.getFirst().getFirst())
+                            && (overlaps > 0 || !isAdjacent(0, later)));
+        }
+
+        /// Only the outer bounds of a multirange count.
+        private boolean isAdjacent(int column, Values other) {
+            return hull(ranges.get(column)).isAdjacentTo(hull(other.ranges.get(column)));
+        }
+
+        private static Range hull(List<Range> parts) {
+            return parts.getFirst().merged(parts.getLast());
         }
 
         private static boolean overlap(List<Range> left, List<Range> right) {
@@ -79,6 +95,8 @@ public final class ExclusionIndex {
                                 descriptor.attribute(IndexAttribute.Exclusion.class),
                                 "the index serves an exclusion constraint")
                         .equalities();
+        IndexAttribute.Adjacency adjacency = descriptor.attribute(IndexAttribute.Adjacency.class);
+        overlaps = positions.length - equalities - (adjacency == null ? 0 : adjacency.columns());
     }
 
     /// Reads the whole index; null if the constraint holds.
@@ -108,6 +126,7 @@ public final class ExclusionIndex {
     /// Whether the entries of a group are disjoint ranges, so that any conflict shows between adjacent entries.
     boolean isDisjoint() {
         return positions.length == equalities + 1
+                && overlaps == 1
                 && rows.typeOf(descriptor, equalities).kind() == TypeKind.RANGE;
     }
 
@@ -139,7 +158,8 @@ public final class ExclusionIndex {
         return new Values(
                 rows.prefix(descriptor, Arrays.copyOf(values, equalities)),
                 rows.prefix(descriptor, values),
-                ranges);
+                ranges,
+                overlaps);
     }
 
     /// Null as in [#valuesOf].

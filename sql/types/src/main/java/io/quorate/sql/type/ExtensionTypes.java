@@ -11,8 +11,10 @@ public final class ExtensionTypes {
     public static final SqlType VECTOR = custom(14_400, "vector");
     public static final SqlType HALFVEC = custom(14_403, "halfvec");
 
+    public static final SqlType QUERY_INT = custom(14_700, "query_int");
+
     public static final List<SqlType> ALL =
-            List.of(SqlType.CITEXT, HSTORE, LTREE, LQUERY, LTXTQUERY, VECTOR, HALFVEC);
+            List.of(SqlType.CITEXT, HSTORE, LTREE, LQUERY, LTXTQUERY, VECTOR, HALFVEC, QUERY_INT);
 
     private ExtensionTypes() {}
 
@@ -34,7 +36,10 @@ public final class ExtensionTypes {
         if (isVector(type)) {
             return VECTOR.name();
         }
-        return isLtreeQuery(type) ? LTREE.name() : type.name();
+        if (type.sameTypeAs(QUERY_INT)) {
+            return "intarray";
+        }
+        return isQuery(type) ? LTREE.name() : type.name();
     }
 
     public static boolean isVector(SqlType type) {
@@ -47,8 +52,8 @@ public final class ExtensionTypes {
     }
 
     /// Such a type has neither equality nor order.
-    public static boolean isLtreeQuery(SqlType type) {
-        return type.sameTypeAs(LQUERY) || type.sameTypeAs(LTXTQUERY);
+    public static boolean isQuery(SqlType type) {
+        return type.sameTypeAs(LQUERY) || type.sameTypeAs(LTXTQUERY) || type.sameTypeAs(QUERY_INT);
     }
 
     public static boolean has(long oid) {

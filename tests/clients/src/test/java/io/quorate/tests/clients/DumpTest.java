@@ -394,6 +394,32 @@ class DumpTest {
         assertThat(zoned.psql("dump_placed", describe)).isEqualTo(before);
     }
 
+    @Test
+    void smallExtensionsAndDeclaredMethodsMoveInBothDirections(@TempDir Path folder)
+            throws IOException, InterruptedException {
+        String file = folder.resolve("dump.sql").toString();
+        String query =
+                """
+                SELECT indexdef FROM pg_indexes WHERE tablename = 'shift' ORDER BY indexname;
+                SELECT pg_get_constraintdef(oid) FROM pg_constraint WHERE contype = 'x';
+                UPDATE shift SET id = 2 RETURNING changed = now(); TABLE shift_pivot
+                """;
+        postgres.run("createdb", "dump_small");
+        postgres.psql("dump_small", "-f", "src/test/resources/dump/small-extensions.sql");
+        postgres.run("pg_dump", "-f", file, "dump_small");
+        quorate.run("createdb", "dump_small");
+        quorate.psql("dump_small", "-f", file);
+        otherNode.run("pg_dump", "-f", file, "dump_small");
+        postgres.run("createdb", "dump_small_copy");
+        postgres.psql("dump_small_copy", "-f", file);
+
+        String expected = postgres.psql("dump_small", "-tc", query);
+        assertThat(expected).contains("USING bloom", "-|-", "Meier|2");
+        assertThat(quorate.psql("dump_small", "-tc", query)).isEqualTo(expected);
+        assertThat(postgres.psql("dump_small_copy", "-tc", query)).isEqualTo(expected);
+        quorate.run("dropdb", "dump_small");
+    }
+
     @TestFactory
     Stream<DynamicTest> aRestoredDumpIsEqual(@TempDir Path folder) {
         List<List<Server>> directions =

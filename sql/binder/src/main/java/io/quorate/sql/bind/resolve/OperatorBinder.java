@@ -278,7 +278,7 @@ public final class OperatorBinder {
                                         name.symbol(),
                                         types.size() == 1 ? null : types.getFirst(),
                                         types.getLast(),
-                                        this::exists,
+                                        oid -> exists(oid) && !isShadowing(oid, name),
                                         coercer.rules()),
                         position);
         Callee callee = Callee.of(binding.revised().of(resolved));
@@ -293,6 +293,22 @@ public final class OperatorBinder {
 
     private boolean exists(int operator) {
         return AvailableExtension.provides(operator, binding.context().schema());
+    }
+
+    /// Whether an operator of `intarray` would take a name that means the one of `pg_catalog` for all arrays. It gets a plain name
+    /// only from the search path, and never in a stored definition, which names the extension.
+    private boolean isShadowing(int operator, OperatorName name) {
+        if (AvailableExtension.owning(operator) != AvailableExtension.INTARRAY) {
+            return false;
+        }
+        Schema schema = binding.context().schema();
+        if (name.schema().isEmpty()) {
+            return !binding.findsRoutinesAt(place)
+                    || AvailableExtension.isOffPath(
+                            operator, schema, binding.context().searchPath());
+        }
+        return BoundForms.extensionOf(name, schema) == null
+                && !AvailableExtension.INTARRAY.isIn(name.schema().getLast(), schema);
     }
 
     private void requireBuiltInSchema(OperatorName name, List<Operand> operands, int position) {

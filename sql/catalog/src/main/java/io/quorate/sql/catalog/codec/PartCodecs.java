@@ -43,7 +43,9 @@ final class PartCodecs {
                             .with(8, IndexAttribute.Vector.class)
                             .with(9, IndexAttribute.PrimaryKey.class)
                             .with(10, IndexAttribute.Recorded.class)
-                            .with(11, IndexAttribute.Hints.class));
+                            .with(11, IndexAttribute.Hints.class)
+                            .with(12, IndexAttribute.DeclaredMethod.class)
+                            .with(13, IndexAttribute.Adjacency.class));
 
     record QueryLayout(String sql, List<String> searchPath, List<StoredQuery.Source> sources) {}
 

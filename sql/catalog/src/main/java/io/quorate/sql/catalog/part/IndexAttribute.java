@@ -102,6 +102,18 @@ public sealed interface IndexAttribute {
         }
     }
 
+    /// The access method that an ordered index stands in for. It is only shown.
+    ///
+    /// @param method `hash`, `brin` or `bloom`
+    record DeclaredMethod(String method) implements IndexAttribute {
+        public static final String BLOOM = "bloom";
+    }
+
+    /// The last columns of an [Exclusion] are compared by `-|-`, and not by `&&`.
+    ///
+    /// @param columns how many
+    record Adjacency(int columns) implements IndexAttribute {}
+
     /// The index is hash-sharded: its keys begin with a bucket that is computed from their columns.
     record HashSharded(int buckets) implements IndexAttribute {}
 
@@ -120,7 +132,7 @@ public sealed interface IndexAttribute {
         public static final BtreeClass DEFAULT = new BtreeClass("", false);
     }
 
-    /// The index serves an EXCLUDE constraint. Its columns are those compared by `=`, then those compared by `&&`.
+    /// The index serves an EXCLUDE constraint. Its columns are those compared by `=`, then the ranges.
     ///
     /// @param isGist whether it was declared `USING gist`; it is an ordered index all the same
     /// @param equalities how many columns are compared by `=`
@@ -129,11 +141,6 @@ public sealed interface IndexAttribute {
             implements IndexAttribute {
         public Exclusion {
             declared = List.copyOf(declared);
-        }
-
-        /// @param element counted from 0, as declared
-        public String operator(int element) {
-            return declared.get(element) < equalities ? "=" : "&&";
         }
     }
 

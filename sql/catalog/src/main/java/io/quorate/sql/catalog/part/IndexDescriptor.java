@@ -303,6 +303,20 @@ public record IndexDescriptor(
                 : AccessMethod.INVERTED;
     }
 
+    /// Returns the access method that the catalogs show, such as `btree` or `brin`.
+    public String methodName() {
+        IndexAttribute.Using using = attribute(IndexAttribute.Using.class);
+        if (using != null) {
+            return using.method();
+        }
+        if (attribute(IndexAttribute.DeclaredMethod.class)
+                instanceof IndexAttribute.DeclaredMethod(String method)) {
+            return method;
+        }
+        IndexAttribute.Exclusion exclusion = attribute(IndexAttribute.Exclusion.class);
+        return exclusion != null && exclusion.isGist() ? "gist" : "btree";
+    }
+
     public boolean offers(AccessMethod.Capability capability) {
         return method().offers(capability);
     }
@@ -401,6 +415,21 @@ public record IndexDescriptor(
     /// Whether it serves an EXCLUDE constraint.
     public boolean isExclusion() {
         return attribute(IndexAttribute.Exclusion.class) != null;
+    }
+
+    /// Returns the operator by which its exclusion constraint compares a column.
+    ///
+    /// @param position of the column in the stored index, from 0
+    public String exclusionOperator(int position) {
+        IndexAttribute.Exclusion exclusion =
+                Check.present(
+                        attribute(IndexAttribute.Exclusion.class),
+                        "the index serves an exclusion constraint");
+        IndexAttribute.Adjacency adjacency = attribute(IndexAttribute.Adjacency.class);
+        if (adjacency != null && position >= columnIds.size() - adjacency.columns()) {
+            return "-|-";
+        }
+        return position < exclusion.equalities() ? "=" : "&&";
     }
 
     /// With its columns in the order in which they were declared. Only for showing: it describes no stored entries.

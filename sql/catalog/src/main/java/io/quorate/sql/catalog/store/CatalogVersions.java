@@ -1,5 +1,6 @@
 package io.quorate.sql.catalog.store;
 
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.CatalogObject;
@@ -10,7 +11,10 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.builtin.BuiltInTrigger;
+import io.quorate.sql.catalog.part.AccessMethod;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.IndexAttribute;
+import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.TriggerDescriptor;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.Types;
@@ -78,6 +82,7 @@ public final class CatalogVersions {
             addConstants(column.expressionSql());
         }
         table.checks().forEach(check -> addConstants(check.expressionSql()));
+        table.secondary().forEach(this::add);
         for (TriggerDescriptor trigger : table.triggers()) {
             BuiltInTrigger function = BuiltInTrigger.of(trigger);
             if (function != null) {
@@ -87,6 +92,22 @@ public final class CatalogVersions {
         if (table.query() != null) {
             addConstants(table.query().definition().sql());
         }
+    }
+
+    private void add(IndexDescriptor index) {
+        if (index.attribute(IndexAttribute.DeclaredMethod.class) != null) {
+            add(ClusterFeature.DECLARED_METHODS);
+        }
+        if (index.attribute(IndexAttribute.Adjacency.class) != null) {
+            add(ClusterFeature.ADJACENT_EXCLUSIONS);
+        }
+        if (index.method() == AccessMethod.INVERTED && !index.includedIds().isEmpty()) {
+            add(ClusterFeature.INVERTED_INCLUDES);
+        }
+    }
+
+    private void add(ClusterFeature feature) {
+        required.add(feature.since(), feature.description());
     }
 
     private void add(ViewDescriptor view) {

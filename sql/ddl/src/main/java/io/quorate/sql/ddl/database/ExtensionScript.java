@@ -65,6 +65,49 @@ enum ExtensionScript {
                 RETURN NEW;
             END
             $$;
+            """),
+
+    MODDATETIME(
+            """
+            CREATE FUNCTION @schema@.moddatetime() RETURNS trigger COST 1 LANGUAGE c AS 'moddatetime';
+            """),
+
+    TABLEFUNC(
+            """
+            CREATE FUNCTION @schema@.crosstab(text)
+                RETURNS SETOF record STABLE STRICT COST 1 LANGUAGE c AS 'crosstab';
+            CREATE FUNCTION @schema@.crosstab(text, int4)
+                RETURNS SETOF record STABLE STRICT COST 1 LANGUAGE c AS 'crosstab';
+            CREATE FUNCTION @schema@.crosstab(text, text)
+                RETURNS SETOF record STABLE STRICT COST 1 LANGUAGE c AS 'crosstab_by_category';
+            CREATE TYPE @schema@.tablefunc_crosstab_2 AS (row_name text, category_1 text, category_2 text);
+            CREATE FUNCTION @schema@.crosstab2(text) RETURNS SETOF @schema@.tablefunc_crosstab_2
+                STABLE STRICT COST 1 LANGUAGE c AS 'crosstab';
+            CREATE TYPE @schema@.tablefunc_crosstab_3 AS (row_name text, category_1 text, category_2 text, category_3 text);
+            CREATE FUNCTION @schema@.crosstab3(text) RETURNS SETOF @schema@.tablefunc_crosstab_3
+                STABLE STRICT COST 1 LANGUAGE c AS 'crosstab';
+            CREATE TYPE @schema@.tablefunc_crosstab_4 AS (row_name text, category_1 text, category_2 text, category_3 text, category_4 text);
+            CREATE FUNCTION @schema@.crosstab4(text) RETURNS SETOF @schema@.tablefunc_crosstab_4
+                STABLE STRICT COST 1 LANGUAGE c AS 'crosstab';
+            CREATE FUNCTION @schema@.connectby(text, text, text, text, int4)
+                RETURNS SETOF record STABLE STRICT COST 1 LANGUAGE c AS 'connectby';
+            CREATE FUNCTION @schema@.connectby(text, text, text, text, int4, text)
+                RETURNS SETOF record STABLE STRICT COST 1 LANGUAGE c AS 'connectby';
+            CREATE FUNCTION @schema@.connectby(text, text, text, text, text, int4)
+                RETURNS SETOF record STABLE STRICT COST 1 LANGUAGE c AS 'connectby_in_order';
+            CREATE FUNCTION @schema@.connectby(text, text, text, text, text, int4, text)
+                RETURNS SETOF record STABLE STRICT COST 1 LANGUAGE c AS 'connectby_in_order';
+            CREATE FUNCTION @schema@.normal_rand(int4, float8, float8) RETURNS SETOF float8
+                STRICT LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+            BEGIN
+                IF $1 < 0 THEN
+                    RAISE invalid_parameter_value USING MESSAGE = 'number of rows cannot be negative';
+                END IF;
+                -- The Box-Muller transform.
+                RETURN QUERY SELECT $2 + $3 * sqrt(-2 * ln(1 - random())) * cos(2 * pi() * random())
+                    FROM generate_series(1, $1);
+            END
+            $$;
             """);
 
     private final String text;

@@ -94,6 +94,8 @@ public final class Extensions {
                 switch (available) {
                     case AMCHECK -> ExtensionScript.AMCHECK.run(extension, session, runner);
                     case LO -> ExtensionScript.LO.run(extension, session, runner);
+                    case MODDATETIME -> ExtensionScript.MODDATETIME.run(extension, session, runner);
+                    case TABLEFUNC -> ExtensionScript.TABLEFUNC.run(extension, session, runner);
                     case PG_CRON -> CronScript.run(extension, session, runner);
                     default -> extension;
                 });

@@ -5,7 +5,6 @@ import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
-import io.quorate.sql.catalog.part.IndexAttribute;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.backfill.IndexRebuilds;
 import io.quorate.sql.ddl.resolve.DdlErrors;
@@ -108,15 +107,10 @@ public final class ParameterChanges {
     }
 
     public void applyTo(TableDescriptor found, IndexDescriptor index) {
-        IndexAttribute.Using using = index.attribute(IndexAttribute.Using.class);
-        IndexAttribute.Exclusion exclusion = index.attribute(IndexAttribute.Exclusion.class);
-        // An ordered index does not record whether it was created with USING brin.
+        ParameterOwner owner = WrittenParameters.ownerOf(index.methodName());
+        // Earlier releases did not record that an ordered index was created with USING brin.
         WrittenParameters parameters =
-                using != null
-                        ? parse(WrittenParameters.ownerOf(using.method()))
-                        : exclusion != null && exclusion.isGist()
-                                ? parse(ParameterOwner.GIST)
-                                : parse(ParameterOwner.BTREE, ParameterOwner.BRIN);
+                owner == ParameterOwner.BTREE ? parse(owner, ParameterOwner.BRIN) : parse(owner);
         DdlLock lock = parameters.lock();
         if (lock == null) {
             return;

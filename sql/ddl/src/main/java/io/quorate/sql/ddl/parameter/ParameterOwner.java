@@ -15,9 +15,12 @@ enum ParameterOwner {
     BTREE,
     HASH,
     BRIN,
+    BLOOM,
     GIST,
     GIN,
     HNSW,
     IVFFLAT,
-    OPERATOR_CLASS
+    OPERATOR_CLASS,
+    /// The operator class `gist__int_ops`.
+    RANGES_CLASS
 }

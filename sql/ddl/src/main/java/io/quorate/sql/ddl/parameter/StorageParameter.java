@@ -1,5 +1,6 @@
 package io.quorate.sql.ddl.parameter;
 
+import static io.quorate.sql.ddl.parameter.ParameterOwner.BLOOM;
 import static io.quorate.sql.ddl.parameter.ParameterOwner.BRIN;
 import static io.quorate.sql.ddl.parameter.ParameterOwner.BTREE;
 import static io.quorate.sql.ddl.parameter.ParameterOwner.GIN;
@@ -36,6 +37,8 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A storage parameter. [#ALL] is the table of them, for CREATE, SET and RESET.
@@ -81,8 +84,11 @@ record StorageParameter(
     private static final String ON_OFF_AUTO = "\"on\", \"off\", and \"auto\"";
     private static final Set<ParameterOwner> TABLES = Set.of(TABLE, PARTITIONED);
 
+    /// The most columns of a `bloom` index, each of which has a parameter.
+    private static final int BLOOM_COLUMNS_MAX = 32;
+
     static final List<StorageParameter> ALL =
-            List.of(
+            withBloomColumns(
                     hint("fillfactor", integer(10, 100), TABLE, BTREE, HASH, GIST),
                     hint("deduplicate_items", bool(), BTREE),
                     hint("buffering", oneOf("on|off|auto", ON_OFF_AUTO), GIST),
@@ -113,13 +119,14 @@ record StorageParameter(
                     vacuum("vacuum_truncate", bool()),
                     unkept("autovacuum_vacuum_max_threshold", integer(-1, ANY), TABLE, TOAST),
                     unkept("vacuum_max_eager_freeze_failure_rate", real(1), TABLE, TOAST),
-                    // A BRIN index is built and shown as a B-tree.
-                    unkept("autosummarize", bool(), BRIN),
-                    unkept("pages_per_range", integer(1, 131_072), BRIN),
+                    hint("autosummarize", bool(), BRIN),
+                    hint("pages_per_range", integer(1, 131_072), BRIN),
+                    hint("length", integer(1, 4_096), BLOOM),
                     option("m", integer(2, 100), HNSW),
                     option("ef_construction", integer(4, 1_000), HNSW),
                     option("lists", integer(1, 32_768), IVFFLAT),
                     option("siglen", integer(1, 2_024), OPERATOR_CLASS),
+                    option("numranges", integer(1, 252), ParameterOwner.RANGES_CLASS),
                     ofView(
                             "check_option",
                             oneOf("local|cascaded", "\"local\" and \"cascaded\""),
@@ -169,7 +176,17 @@ record StorageParameter(
                             new InTable(true, StorageParameter::setReference)),
                     new StorageParameter(
                             "hash_buckets",
-                            Set.of(TABLE, PARTITIONED, BTREE, HASH, BRIN, GIST, GIN, HNSW, IVFFLAT),
+                            Set.of(
+                                    TABLE,
+                                    PARTITIONED,
+                                    BTREE,
+                                    HASH,
+                                    BRIN,
+                                    BLOOM,
+                                    GIST,
+                                    GIN,
+                                    HNSW,
+                                    IVFFLAT),
                             integer(Buckets.COUNT_MIN, Buckets.COUNT_MAX),
                             DdlLock.ALTER,
                             Stored.AS_BUCKETS),
@@ -185,6 +202,14 @@ record StorageParameter(
                             bool(),
                             DdlLock.ONLINE,
                             new InTable(false, StorageParameter::refuseOids)));
+
+    private static List<StorageParameter> withBloomColumns(StorageParameter... others) {
+        return Stream.concat(
+                        Stream.of(others),
+                        IntStream.rangeClosed(1, BLOOM_COLUMNS_MAX)
+                                .mapToObj(column -> hint("col" + column, integer(1, 4_095), BLOOM)))
+                .toList();
+    }
 
     private static StorageParameter hint(
             String name, ParameterValues values, ParameterOwner... owners) {

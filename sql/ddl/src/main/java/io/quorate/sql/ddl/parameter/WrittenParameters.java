@@ -61,8 +61,12 @@ public final class WrittenParameters {
         return of(options, false, Set.of(ParameterOwner.VIEW), session);
     }
 
-    public static WrittenParameters ofOperatorClass(List<Option> options, CatalogSession session) {
-        return of(options, false, Set.of(ParameterOwner.OPERATOR_CLASS), session);
+    /// @param takesRanges whether the class takes `numranges` in place of `siglen`
+    public static WrittenParameters ofOperatorClass(
+            List<Option> options, boolean takesRanges, CatalogSession session) {
+        ParameterOwner owner =
+                takesRanges ? ParameterOwner.RANGES_CLASS : ParameterOwner.OPERATOR_CLASS;
+        return of(options, false, Set.of(owner), session);
     }
 
     static ParameterOwner ownerOf(String method) {
@@ -180,6 +184,11 @@ public final class WrittenParameters {
                     ErrorCode.FEATURE_NOT_SUPPORTED, unshardable + " cannot be hash-sharded");
         }
         List<String> options = applyTo(index.options());
+        // A BRIN index of an earlier release is shown as a B-tree, whose dump must not have BRIN's
+        // parameters.
+        Set<ParameterOwner> shown = Set.of(ownerOf(index.methodName()));
+        options.removeIf(
+                option -> find(option.substring(0, option.indexOf('=')), shown, false) == null);
         IndexAttribute.Vector vector = index.attribute(IndexAttribute.Vector.class);
         return vector == null
                 ? index.withOptions(options)

@@ -1,5 +1,7 @@
 package io.quorate.sql.ddl.table;
 
+import static io.quorate.sql.catalog.part.IndexAttribute.DeclaredMethod.BLOOM;
+
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -37,6 +39,10 @@ final class BtreeOperatorClasses {
     private static final Pattern BRIN_SUFFIX =
             Pattern.compile("_(?:minmax|minmax_multi|bloom|inclusion)_ops$");
 
+    /// Matches the default classes of BRIN.
+    private static final Pattern BRIN_DEFAULT =
+            Pattern.compile("(?!inet_)\\w+_minmax_ops|\\w+_inclusion_ops");
+
     private BtreeOperatorClasses() {}
 
     /// @param keys the columns of the statement's elements
@@ -46,6 +52,10 @@ final class BtreeOperatorClasses {
         for (IndexElement element : statement.elements()) {
             classes.add(classOf(statement, element, keys.get(classes.size()).type()));
         }
+        if (!index.methodName().equals(statement.method())) {
+            // The index is shown as a B-tree, which has other classes.
+            return index;
+        }
         return index.withBtreeClasses(classes);
     }
 
@@ -54,9 +64,10 @@ final class BtreeOperatorClasses {
         for (int i = 0; i < index.columnIds().size(); i++) {
             BtreeClass recorded = index.btreeClass(i);
             SqlType type = after.columnsOf(index).get(i).type();
+            requireDefaultClass(index.methodName(), type);
             if (!recorded.equals(BtreeClass.DEFAULT)
                     && !type.sameTypeAs(before.columnsOf(index).get(i).type())) {
-                requireAccepts("btree", recorded.name(), type);
+                requireAccepts(index.methodName(), recorded.name(), type);
                 if (index.isDistinct() || index.isExclusion()) {
                     requireOwnEquality(recorded.name(), type);
                 }
@@ -83,6 +94,7 @@ final class BtreeOperatorClasses {
     private static BtreeClass classOf(CreateIndex statement, IndexElement element, SqlType type) {
         QualifiedName written = element.operatorClass();
         if (written == null) {
+            requireDefaultClass(statement.method(), type);
             return BtreeClass.DEFAULT;
         }
         String name = written.last();
@@ -92,16 +104,31 @@ final class BtreeOperatorClasses {
                     ErrorCode.INVALID_PARAMETER_VALUE,
                     "operator class " + name + " has no options");
         }
-        if (!statement.method().equals("btree")) {
-            return BtreeClass.DEFAULT;
+        if (statement.method().equals("brin")) {
+            return BRIN_DEFAULT.matcher(name).matches()
+                    ? BtreeClass.DEFAULT
+                    : new BtreeClass(name, false);
         }
         if (statement.unique()) {
             requireOwnEquality(name, type);
         }
         String usual = type.kind() == TypeKind.VARCHAR ? "text_ops" : type.name() + "_ops";
         return NEVER_DEFAULT.contains(name) || (type.kind().isString() && !name.equals(usual))
-                ? new BtreeClass(name, name.endsWith("_pattern_ops") && element.collation() == null)
+                ? new BtreeClass(
+                        name,
+                        statement.method().equals("btree")
+                                && name.endsWith("_pattern_ops")
+                                && element.collation() == null)
                 : BtreeClass.DEFAULT;
+    }
+
+    /// Throws 42704 if `bloom` has no class for the type. It has those of `integer` and `text`.
+    private static void requireDefaultClass(String method, SqlType type) {
+        if (method.equals(BLOOM)
+                && !Casts.isBinaryCoercible(type, SqlType.INT4)
+                && !Casts.isBinaryCoercible(type, SqlType.TEXT)) {
+            throw InvertedIndexes.noDefaultClass(method, type);
+        }
     }
 
     /// Throws unless the access method has the class, and the class accepts the type.
@@ -118,7 +145,7 @@ final class BtreeOperatorClasses {
                     case "record_ops", "record_image_ops" -> type.kind() == TypeKind.RECORD;
                     default -> input == null ? null : Casts.isBinaryCoercible(type, input);
                 };
-        if (accepts == null) {
+        if (accepts == null || (method.equals(BLOOM) && !name.matches("(int4|text)_ops"))) {
             throw new QuorateException(
                     ErrorCode.UNDEFINED_OBJECT,
                     "operator class \"%s\" does not exist for access method \"%s\""

@@ -53,12 +53,18 @@ public final class ExclusionChanges {
         List<IndexElement> elements = new ArrayList<>();
         List<Integer> equal = new ArrayList<>();
         List<Integer> overlapping = new ArrayList<>();
+        List<Integer> adjacent = new ArrayList<>();
         for (int i = 0; i < written.elements().size(); i++) {
             elements.add(checked(written, i, table));
-            (written.operators().get(i).symbol().equals("=") ? equal : overlapping).add(i);
+            switch (written.operators().get(i).symbol()) {
+                case "=" -> equal.add(i);
+                case "&&" -> overlapping.add(i);
+                default -> adjacent.add(i);
+            }
         }
         List<Integer> stored = new ArrayList<>(equal);
         stored.addAll(overlapping);
+        stored.addAll(adjacent);
         String name = nameOf(written, table);
         IndexChanges.create(
                 statement(written, name, stored.stream().map(elements::get).toList(), table),
@@ -78,6 +84,9 @@ public final class ExclusionChanges {
                                         IntStream.range(0, stored.size())
                                                 .mapToObj(stored::indexOf)
                                                 .toList()));
+        if (!adjacent.isEmpty()) {
+            index = index.with(new IndexAttribute.Adjacency(adjacent.size()));
+        }
         index = parameters.applyTo(index);
         IndexCollations.requireEnforceable(index, indexed);
         Backfill.checkExclusion(indexed, index, session);
@@ -98,7 +107,8 @@ public final class ExclusionChanges {
         String method = written.method();
         switch (method) {
             case "btree", "hash", GistElements.METHOD -> {}
-            case "gin", "brin" -> throw GistElements.lacks(method, "exclusion constraints");
+            case "gin", "brin", "bloom" ->
+                    throw GistElements.lacks(method, "exclusion constraints");
             case "spgist" ->
                     throw DdlErrors.unsupported("access method \"spgist\"", written.position());
             default ->
@@ -130,7 +140,11 @@ public final class ExclusionChanges {
                 isGist ? GistElements.ordered(element, type, changes.known()) : element;
         OperatorName operator = written.operators().get(place);
         String symbol = operator.symbol();
-        boolean isEnforced = symbol.equals("=") || (symbol.equals("&&") && isGist && isRange(type));
+        boolean isEnforced =
+                symbol.equals("=")
+                        || ((symbol.equals("&&") || symbol.equals("-|-"))
+                                && isGist
+                                && isRange(type));
         if (!isEnforced || !operator.schema().isEmpty()) {
             // Throws if there is no such operator.
             session.definitions()
@@ -141,14 +155,14 @@ public final class ExclusionChanges {
                             table);
         }
         if (!isEnforced) {
-            throw isGist && symbol.equals(isRange(type) ? "-|-" : "<>")
+            throw isGist && !isRange(type) && symbol.equals("<>")
                     ? DdlErrors.unsupported(
                             "operator " + symbol + " in EXCLUDE", operator.position())
                     : new QuorateException(
                                     ErrorCode.WRONG_OBJECT_TYPE,
                                     "operator %s cannot exclude values of type %s with access method \"%s\""
                                             .formatted(symbol, type.format(), written.method()))
-                            .withHint("Use =, or && on ranges with USING gist.");
+                            .withHint("Use =, or && or -|- on ranges with USING gist.");
         }
         return taken;
     }
@@ -222,8 +236,11 @@ public final class ExclusionChanges {
                 if (i >= exclusion.equalities() && !isRange(type)) {
                     throw new QuorateException(
                                     ErrorCode.UNDEFINED_FUNCTION,
-                                    "operator does not exist: %s && %s"
-                                            .formatted(type.format(), type.format()))
+                                    "operator does not exist: %s %s %s"
+                                            .formatted(
+                                                    type.format(),
+                                                    index.exclusionOperator(i),
+                                                    type.format()))
                             .withHint(
                                     "No operator matches the given name and argument types. You"
                                             + " might need to add explicit type casts.");

@@ -62,7 +62,7 @@ final class GistElements {
             return found;
         }
         if (found == null
-                && OperatorClasses.all().stream()
+                && InstalledClasses.all(schema).stream()
                         .anyMatch(each ->
                                 each.method().equals(OperatorClass.GIST)
                                         && each.isDefault()

@@ -3,7 +3,9 @@ package io.quorate.sql.ddl.table;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.bind.resolve.OutputNames;
+import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.listing.DefaultNames;
@@ -114,6 +116,11 @@ public final class IndexChanges {
                             .with(new IndexAttribute.LongTerms());
         } else {
             indexed.forEach(TableBuilder::requireIndexable);
+            // Until all nodes can read the method, the index is shown as a B-tree.
+            if (!statement.method().equals("btree")
+                    && changes.allows(ClusterFeature.DECLARED_METHODS)) {
+                index = index.with(new IndexAttribute.DeclaredMethod(statement.method()));
+            }
             index = BtreeOperatorClasses.applied(statement, index, indexed);
         }
         index = parameters.applyTo(index).withHashBuckets(parameters.buckets());
@@ -380,6 +387,19 @@ public final class IndexChanges {
             case "gin", "gist" -> InvertedIndexes.refuseUnsupported(statement);
             case "hnsw", "ivfflat" -> VectorIndexes.refuseUnsupported(statement, session);
             case "hash", "brin" -> takeOtherMethod(statement, session);
+            case IndexAttribute.DeclaredMethod.BLOOM -> {
+                if (session.changes()
+                                .known()
+                                .database()
+                                .extension(AvailableExtension.BLOOM.sqlName())
+                        == null) {
+                    throw new QuorateException(
+                                    ErrorCode.UNDEFINED_OBJECT,
+                                    "access method \"bloom\" does not exist")
+                            .withHint("Run CREATE EXTENSION bloom first.");
+                }
+                takeOtherMethod(statement, session);
+            }
             default ->
                     throw DdlErrors.unsupported(
                             "access method \"" + statement.method() + "\"", statement.position());
@@ -405,6 +425,7 @@ public final class IndexChanges {
             throw new QuorateException(
                     ErrorCode.FEATURE_NOT_SUPPORTED, method + " does not support " + beyond);
         }
+        statement.elements().forEach(each -> GistElements.refuseOrder(each, statement.method()));
         session.notice("01000", method + " has no effect: the index is a btree");
     }
 

@@ -41,7 +41,11 @@ public final class InvertedIndexes {
                     "gist_trgm_ops",
                     "gist_hstore_ops",
                     "gist_ltree_ops",
-                    "gist__ltree_ops");
+                    "gist__ltree_ops",
+                    "gist__intbig_ops");
+
+    /// The class that takes the option `numranges`.
+    private static final String RANGES_CLASS = "gist__int_ops";
 
     private InvertedIndexes() {}
 
@@ -55,7 +59,8 @@ public final class InvertedIndexes {
         String clause = null;
         if (statement.unique()) {
             clause = "unique indexes";
-        } else if (!statement.include().isEmpty()) {
+        } else if (!statement.include().isEmpty()
+                && !statement.method().equals(OperatorClass.GIST)) {
             clause = "included columns";
         } else if (statement.elements().stream()
                 .anyMatch(each -> each.direction() != SortItem.Direction.DEFAULT)) {
@@ -102,7 +107,9 @@ public final class InvertedIndexes {
                         : named(method, written, session);
         requireAccepts(chosen, type);
         List<Option> options = element.operatorClassOptions();
+        boolean takesRanges = chosen.name().equals(RANGES_CLASS);
         if (!options.isEmpty()
+                && !takesRanges
                 && (chosen.method().equals(OperatorClass.GIN)
                         || !SIGNATURE_CLASSES.contains(chosen.name()))) {
             throw new QuorateException(
@@ -111,7 +118,8 @@ public final class InvertedIndexes {
         }
         return new ColumnClass(
                 chosen.name(),
-                WrittenParameters.ofOperatorClass(options, session).applyTo(List.of()));
+                WrittenParameters.ofOperatorClass(options, takesRanges, session)
+                        .applyTo(List.of()));
     }
 
     /// An index after its columns have changed their types. A default class follows the type; any other must accept it.
@@ -148,7 +156,11 @@ public final class InvertedIndexes {
         if (found != null) {
             return found;
         }
-        throw new QuorateException(
+        throw noDefaultClass(method, type);
+    }
+
+    static QuorateException noDefaultClass(String method, SqlType type) {
+        return new QuorateException(
                         ErrorCode.UNDEFINED_OBJECT,
                         "data type %s has no default operator class for access method \"%s\""
                                 .formatted(type.withTypmod(-1).format(), method))

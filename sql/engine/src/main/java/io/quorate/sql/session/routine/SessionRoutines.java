@@ -184,7 +184,10 @@ public final class SessionRoutines {
                 schema,
                 () -> {
                     try (BodyRunner runner = host.enter(descriptor.attributes().volatility())) {
-                        return PlPgSql.fire(routine, call, runner);
+                        // Of the extensions' trigger functions, only moddatetime has LANGUAGE c.
+                        return descriptor.language().equals(RoutineDescriptor.NATIVE)
+                                ? ModificationTime.stamp(call, runner.format())
+                                : PlPgSql.fire(routine, call, runner);
                     }
                 });
     }

@@ -17,7 +17,7 @@ import io.quorate.sql.type.TypedValue;
 import io.quorate.sql.type.encoding.TypeBinary;
 import io.quorate.sql.type.ltree.Lquery;
 import io.quorate.sql.type.ltree.Ltree;
-import io.quorate.sql.type.ltree.Ltxtquery;
+import io.quorate.sql.type.ltree.WordQuery;
 import io.quorate.sql.type.value.Datums;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,7 +82,7 @@ public final class LtreeFunctions {
         test(registry, "ancestor", (path, other) -> path.isAncestorOf((Ltree) other));
         test(registry, "descendant", (path, other) -> ((Ltree) other).isAncestorOf(path));
         test(registry, "like", (path, query) -> ((Lquery) query).matches(path));
-        test(registry, "having", (path, query) -> ((Ltxtquery) query).matches(path));
+        test(registry, "having", (path, query) -> path.satisfies((WordQuery<?>) query));
     }
 
     /// Registers a test, its commutator, and the search for the first path that passes. For an array, any element may pass.

@@ -12,7 +12,7 @@ import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.ltree.LabelPattern;
 import io.quorate.sql.type.ltree.Lquery;
 import io.quorate.sql.type.ltree.Ltree;
-import io.quorate.sql.type.ltree.Ltxtquery;
+import io.quorate.sql.type.ltree.WordQuery;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -83,7 +83,7 @@ final class LtreeOps implements TermExtractor {
                         : null;
             }
             case "~", "?" -> anyOf(query -> matching((Lquery) query));
-            case "@" -> anyOf(query -> matching((Ltxtquery) query));
+            case "@" -> anyOf(query -> matching((WordQuery<?>) query));
             default -> null;
         };
     }
@@ -136,11 +136,11 @@ final class LtreeOps implements TermExtractor {
                 && item.toString().equals(item.alternatives().getFirst().text());
     }
 
-    private static TermQuery matching(Ltxtquery query) {
+    private static TermQuery matching(WordQuery<?> query) {
         return query.words().size() > WORDS_MAX
                 ? TermQuery.ALL
                 : query.fold(
-                        LtreeOps::anywhere,
+                        word -> anywhere((LabelPattern) word),
                         _ -> TermQuery.ALL,
                         (left, right) -> TermQuery.and(List.of(left, right)),
                         (left, right) -> TermQuery.or(List.of(left, right)));

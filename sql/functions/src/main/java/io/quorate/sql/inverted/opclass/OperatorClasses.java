@@ -76,6 +76,7 @@ public final class OperatorClasses {
         all.addAll(VectorClasses.classes());
         all.add(InetOps.CLASS);
         all.addAll(LtreeOps.CLASSES);
+        all.addAll(IntArrayOps.CLASSES);
         return List.copyOf(all);
     }
 

@@ -7,7 +7,6 @@ import io.quorate.sql.catalog.builtin.InstalledClasses;
 import io.quorate.sql.catalog.part.IndexAttribute;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.inverted.OperatorClass;
-import io.quorate.sql.inverted.opclass.VectorClasses;
 import io.quorate.sql.parse.print.Identifiers;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.system.view.RowSet;
@@ -21,10 +20,6 @@ import org.jspecify.annotations.Nullable;
 
 /// How the catalogs show the access method of an index, its options, and the operator classes of inverted and vector indexes.
 final class AccessMethods {
-    static final long GIST = 783;
-    static final long GIN = 2_742;
-    static final long HNSW = 14_600;
-    static final long IVFFLAT = 14_601;
     private static final int NETWORK_FAMILY = 3_550;
 
     /// The families of the built-in classes, by class. That of an extension has the oid of its class.
@@ -60,38 +55,14 @@ final class AccessMethods {
 
     /// The type of an index's column in `pg_attribute`; null if it is the indexed type.
     static @Nullable SqlType keyType(IndexDescriptor index, int column, SqlType indexed) {
-        if (oidOf(index) != GIN) {
-            return null;
+        ListedMethod method = ListedMethod.of(index);
+        if (method != ListedMethod.GIN) {
+            // A hash is an integer.
+            return method == ListedMethod.HASH && column == 0 ? SqlType.INT4 : null;
         }
         return indexed.isArray()
                 ? indexed.element()
                 : KEY_TYPES.get(InstalledClasses.of(index).get(column).name());
-    }
-
-    static boolean isVector(long method) {
-        return method == HNSW || method == IVFFLAT;
-    }
-
-    static String nameOf(IndexDescriptor index) {
-        IndexAttribute.Using using = index.attribute(IndexAttribute.Using.class);
-        if (using != null) {
-            return using.method();
-        }
-        return ExclusionCatalog.isGist(index) ? OperatorClass.GIST : "btree";
-    }
-
-    static long oidOf(IndexDescriptor index) {
-        return oidOf(nameOf(index));
-    }
-
-    private static long oidOf(String method) {
-        return switch (method) {
-            case OperatorClass.GIN -> GIN;
-            case OperatorClass.GIST -> GIST;
-            case VectorClasses.HNSW -> HNSW;
-            case VectorClasses.IVFFLAT -> IVFFLAT;
-            default -> Oids.BTREE;
-        };
     }
 
     /// `pg_class.reloptions`.
@@ -165,7 +136,7 @@ final class AccessMethods {
         for (OperatorClass each : InstalledClasses.all(schema)) {
             rows.row()
                     .set("oid", each.oid())
-                    .set("opcmethod", oidOf(each.method()))
+                    .set("opcmethod", ListedMethod.named(each.method()).oid())
                     .set("opcname", each.name())
                     .set("opcnamespace", Oids.PG_CATALOG)
                     .set("opcowner", Oids.SUPERUSER)
@@ -179,7 +150,7 @@ final class AccessMethods {
         for (OperatorClass each : InstalledClasses.all(schema)) {
             rows.row()
                     .set("oid", familyOf(each))
-                    .set("opfmethod", oidOf(each.method()))
+                    .set("opfmethod", ListedMethod.named(each.method()).oid())
                     .set("opfname", familyOf(each) == NETWORK_FAMILY ? "network_ops" : each.name())
                     .set("opfnamespace", Oids.PG_CATALOG)
                     .set("opfowner", Oids.SUPERUSER);

@@ -161,7 +161,7 @@ public final class ClassFamily {
                             parts == null ? "i" : "I")
                     .set("relpersistence", persistence(table.schema(), table.isUnlogged()))
                     .set("relowner", RoleFamily.owner(schema, table.oid()))
-                    .set("relam", AccessMethods.oidOf(index))
+                    .set("relam", ListedMethod.of(index).oid())
                     .set("relfilenode", parts == null ? FileNodes.of(index.oid(), index) : 0)
                     .set("reltuples", (Object) indexSize.rows())
                     .set("relpages", indexSize.pages())

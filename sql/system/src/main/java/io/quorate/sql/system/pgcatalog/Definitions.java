@@ -67,7 +67,7 @@ public record Definitions(CatalogNames names, SessionFormat format, Binder binde
                 + (found.table().isPartitioned() && !pretty ? " ON ONLY " : " ON ")
                 + tableName(found.table(), pretty)
                 + " USING "
-                + AccessMethods.nameOf(found.part())
+                + found.part().methodName()
                 + " ("
                 + IntStream.range(0, found.part().orders().size())
                         .mapToObj(i ->
@@ -252,14 +252,14 @@ public record Definitions(CatalogNames names, SessionFormat format, Binder binde
         List<ColumnDescriptor> columns = IndexFamily.columns(found.table(), index);
         String predicate = IndexFamily.predicate(found.table(), index);
         return "EXCLUDE USING "
-                + AccessMethods.nameOf(index)
+                + index.methodName()
                 + IntStream.range(0, columns.size())
                         .mapToObj(i ->
                                 indexed(columns.get(i), found.table(), pretty)
                                         + collation(index.orders().get(i), columns.get(i))
                                         + index.orders().get(i).sql()
                                         + " WITH "
-                                        + exclusion.operator(i))
+                                        + index.exclusionOperator(exclusion.declared().get(i)))
                         .collect(Collectors.joining(", ", " (", ")"))
                 + included(found)
                 + AccessMethods.withClause(index)

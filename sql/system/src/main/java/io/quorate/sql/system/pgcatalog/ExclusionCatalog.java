@@ -33,7 +33,8 @@ final class ExclusionCatalog {
         List<Long> oids = new ArrayList<>();
         for (int i = 0; i < columns.size(); i++) {
             SqlType type = columns.get(i).type();
-            oids.add((long) operators.resolve(exclusion.operator(i), type, type).operator().oid());
+            String symbol = index.exclusionOperator(exclusion.declared().get(i));
+            oids.add((long) operators.resolve(symbol, type, type).operator().oid());
         }
         return SqlArray.of(SqlType.OID, oids);
     }

@@ -17,7 +17,6 @@ import io.quorate.sql.catalog.part.TriggerDescriptor;
 import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.function.resolve.Operators;
 import io.quorate.sql.inverted.OperatorClass;
-import io.quorate.sql.inverted.opclass.VectorClasses;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.system.view.RowSet;
 import io.quorate.sql.system.view.TypeTable;
@@ -29,9 +28,11 @@ import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.value.Datums;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -43,18 +44,48 @@ public final class IndexFamily {
 
     private final TypeTable types;
     private final Operators operators;
-    private final Map<Long, Long> operatorClasses = new LinkedHashMap<>();
-    private final Map<String, Long> classesByName = new LinkedHashMap<>();
+    private final List<OrderedClass> classes =
+            ResourceLines.table(TypeTable.class, "operator-classes.tsv").stream()
+                    .map(OrderedClass::of)
+                    .toList();
+
+    /// The oids of the default classes, by method and type.
+    private final Map<List<Object>, Long> defaultClasses = new LinkedHashMap<>();
+
+    /// The oids of all classes, by method and name.
+    private final Map<List<Object>, Long> classesByName = new LinkedHashMap<>();
+
+    /// A row of `operator-classes.tsv`.
+    private record OrderedClass(
+            long oid,
+            String name,
+            long family,
+            int type,
+            boolean isDefault,
+            ListedMethod method,
+            String familyName) {
+        static OrderedClass of(String[] row) {
+            return new OrderedClass(
+                    Long.parseLong(row[0]),
+                    row[1],
+                    Long.parseLong(row[2]),
+                    Integer.parseInt(row[3]),
+                    row[4].equals("t"),
+                    ListedMethod.named(row[5]),
+                    row[6]);
+        }
+    }
 
     public IndexFamily(TypeTable types, Operators operators) {
         this.types = types;
         this.operators = operators;
-        ExtensionTypes.ALL.forEach(
-                type -> operatorClasses.put((long) type.oid(), type.oid() + CLASS_OID_OFFSET));
-        for (String[] row : ResourceLines.table(TypeTable.class, "operator-classes.tsv")) {
-            classesByName.put(row[1], Long.parseLong(row[0]));
-            if (row[4].equals("t")) {
-                operatorClasses.put(Long.parseLong(row[3]), Long.parseLong(row[0]));
+        ExtensionTypes.ALL.forEach(type ->
+                defaultClasses.put(
+                        List.of(ListedMethod.BTREE, type.oid()), type.oid() + CLASS_OID_OFFSET));
+        for (OrderedClass each : classes) {
+            classesByName.put(List.of(each.method(), each.name()), each.oid());
+            if (each.isDefault()) {
+                defaultClasses.put(List.of(each.method(), each.type()), each.oid());
             }
         }
     }
@@ -66,8 +97,8 @@ public final class IndexFamily {
                 (schema, rows) -> rows.addTables(schema, this::indexes));
         contents.ofSchema(Schema.PG_CATALOG, "pg_constraint", this::constraints);
         contents.ofSchema(Schema.PG_CATALOG, "pg_am", IndexFamily::accessMethods);
-        contents.ofSchema(Schema.PG_CATALOG, "pg_opclass", IndexFamily::classes);
-        contents.ofSchema(Schema.PG_CATALOG, "pg_opfamily", IndexFamily::families);
+        contents.ofSchema(Schema.PG_CATALOG, "pg_opclass", this::classes);
+        contents.ofSchema(Schema.PG_CATALOG, "pg_opfamily", this::families);
     }
 
     private void indexes(Schema schema, TableDescriptor table, RowSet rows) {
@@ -164,23 +195,25 @@ public final class IndexFamily {
             return vector(SqlType.OID, columns, ExclusionCatalog::gistClass);
         }
         List<OperatorClass> recorded = InstalledClasses.of(index);
+        ListedMethod method = ListedMethod.of(index);
         @Nullable Object[] oids = new Object[columns.size()];
         for (int i = 0; i < oids.length; i++) {
             oids[i] =
                     i < recorded.size()
                             ? recorded.get(i).oid()
                             : classesByName.getOrDefault(
-                                    index.btreeClass(i).name(), operatorClass(columns.get(i)));
+                                    List.of(method, index.btreeClass(i).name()),
+                                    defaultClass(method, columns.get(i).type()));
         }
         return SqlArray.vector(SqlType.OID, oids);
     }
 
-    private long operatorClass(ColumnDescriptor column) {
-        return defaultClass(column.type());
+    long defaultClass(SqlType type) {
+        return defaultClass(ListedMethod.BTREE, type);
     }
 
-    /// A type without a class of its own is compared as text or as an array.
-    long defaultClass(SqlType type) {
+    /// A type without a class of its own is compared as text or as an array. If the method has no class for it, that of the B-tree is shown.
+    private long defaultClass(ListedMethod method, SqlType type) {
         SqlType opened =
                 switch (type.kind()) {
                     case VARCHAR -> SqlType.TEXT;
@@ -206,7 +239,10 @@ public final class IndexFamily {
                             PSEUDO ->
                             type;
                 };
-        Long oid = operatorClasses.get((long) opened.oid());
+        Long oid =
+                defaultClasses.getOrDefault(
+                        List.of(method, opened.oid()),
+                        defaultClasses.get(List.of(ListedMethod.BTREE, opened.oid())));
         return Check.present(oid, "indexed types have an operator class: " + type.name());
     }
 
@@ -350,12 +386,10 @@ public final class IndexFamily {
 
     private static void accessMethods(Schema schema, RowSet rows) {
         accessMethod(rows, Oids.HEAP, "heap", 3, "t");
-        accessMethod(rows, Oids.BTREE, "btree", 330, "i");
-        accessMethod(rows, AccessMethods.GIST, "gist", 332, "i");
-        accessMethod(rows, AccessMethods.GIN, "gin", 333, "i");
-        if (schema.database().extension(AvailableExtension.VECTOR.sqlName()) != null) {
-            accessMethod(rows, AccessMethods.HNSW, VectorClasses.HNSW, 0, "i");
-            accessMethod(rows, AccessMethods.IVFFLAT, VectorClasses.IVFFLAT, 0, "i");
+        for (ListedMethod each : ListedMethod.values()) {
+            if (each.isInstalled(schema)) {
+                accessMethod(rows, each.oid(), each.sqlName(), each.handler(), "i");
+            }
         }
     }
 
@@ -368,7 +402,7 @@ public final class IndexFamily {
                 .set("amtype", type);
     }
 
-    private static void classes(Schema schema, RowSet rows) {
+    private void classes(Schema schema, RowSet rows) {
         for (TypeDescriptor type : orderedTypes(schema)) {
             rows.row()
                     .set("oid", type.oid() + CLASS_OID_OFFSET)
@@ -380,18 +414,22 @@ public final class IndexFamily {
                     .set("opcintype", type.oid())
                     .set("opcdefault", true);
         }
-        for (String[] row : ResourceLines.table(TypeTable.class, "operator-classes.tsv")) {
+        for (OrderedClass each : installedClasses(schema)) {
             rows.row()
-                    .set("oid", Long.parseLong(row[0]))
-                    .set("opcmethod", Oids.BTREE)
-                    .set("opcname", row[1])
+                    .set("oid", each.oid())
+                    .set("opcmethod", each.method().oid())
+                    .set("opcname", each.name())
                     .set("opcnamespace", Oids.PG_CATALOG)
                     .set("opcowner", Oids.SUPERUSER)
-                    .set("opcfamily", Long.parseLong(row[2]))
-                    .set("opcintype", Long.parseLong(row[3]))
-                    .set("opcdefault", row[4].equals("t"));
+                    .set("opcfamily", each.family())
+                    .set("opcintype", each.type())
+                    .set("opcdefault", each.isDefault());
         }
         AccessMethods.classes(schema, rows);
+    }
+
+    private List<OrderedClass> installedClasses(Schema schema) {
+        return classes.stream().filter(each -> each.method().isInstalled(schema)).toList();
     }
 
     private static List<TypeDescriptor.ExtensionType> orderedTypes(Schema schema) {
@@ -406,7 +444,7 @@ public final class IndexFamily {
                 : type.name() + "_ops";
     }
 
-    private static void families(Schema schema, RowSet rows) {
+    private void families(Schema schema, RowSet rows) {
         for (TypeDescriptor type : orderedTypes(schema)) {
             rows.row()
                     .set("oid", type.oid() + CLASS_OID_OFFSET)
@@ -415,13 +453,16 @@ public final class IndexFamily {
                     .set("opfnamespace", Oids.PG_CATALOG)
                     .set("opfowner", Oids.SUPERUSER);
         }
-        for (String[] row : ResourceLines.table(TypeTable.class, "operator-families.tsv")) {
-            rows.row()
-                    .set("oid", Long.parseLong(row[0]))
-                    .set("opfmethod", Oids.BTREE)
-                    .set("opfname", row[1])
-                    .set("opfnamespace", Oids.PG_CATALOG)
-                    .set("opfowner", Oids.SUPERUSER);
+        Set<Long> listed = new HashSet<>();
+        for (OrderedClass each : installedClasses(schema)) {
+            if (listed.add(each.family())) {
+                rows.row()
+                        .set("oid", each.family())
+                        .set("opfmethod", each.method().oid())
+                        .set("opfname", each.familyName())
+                        .set("opfnamespace", Oids.PG_CATALOG)
+                        .set("opfowner", Oids.SUPERUSER);
+            }
         }
         AccessMethods.families(schema, rows);
     }

@@ -2,44 +2,32 @@ package io.quorate.sql.system.pgcatalog;
 
 import io.quorate.sql.catalog.part.ColumnOrder;
 import io.quorate.sql.catalog.part.IndexDescriptor;
-import io.quorate.sql.system.view.Oids;
 import java.util.Locale;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// `pg_indexam_has_property`, `pg_index_has_property` and `pg_index_column_has_property`. Each gives null for an unknown
 /// object, and for a property of another level.
 public final class IndexProperties {
+    private static final Set<String> OF_METHODS =
+            Set.of("can_order", "can_unique", "can_multi_col", "can_exclude", "can_include");
+    private static final Set<String> OF_INDEXES =
+            Set.of("clusterable", "index_scan", "bitmap_scan", "backward_scan");
+
     private IndexProperties() {}
 
-    public static @Nullable Boolean ofMethod(long method, String property) {
-        if (method != Oids.BTREE
-                && method != AccessMethods.GIST
-                && method != AccessMethods.GIN
-                && !AccessMethods.isVector(method)) {
-            return null;
-        }
-        return switch (property.toLowerCase(Locale.ROOT)) {
-            case "can_order", "can_unique" -> method == Oids.BTREE;
-            case "can_multi_col" -> !AccessMethods.isVector(method);
-            case "can_exclude" -> method != AccessMethods.GIN;
-            case "can_include" -> method == Oids.BTREE || method == AccessMethods.GIST;
-            default -> null;
-        };
+    public static @Nullable Boolean ofMethod(long oid, String property) {
+        ListedMethod method = ListedMethod.withOid(oid);
+        String name = property.toLowerCase(Locale.ROOT);
+        return method != null && OF_METHODS.contains(name) ? (Boolean) method.has(name) : null;
     }
 
     public static @Nullable Boolean ofIndex(ObjectIndex objects, long oid, String property) {
         ObjectIndex.OfTable<IndexDescriptor> found = objects.index(oid);
-        if (found == null) {
-            return null;
-        }
-        long method = AccessMethods.oidOf(found.part());
-        return switch (property.toLowerCase(Locale.ROOT)) {
-            case "clusterable" -> method == Oids.BTREE || method == AccessMethods.GIST;
-            case "index_scan" -> method != AccessMethods.GIN;
-            case "bitmap_scan" -> !AccessMethods.isVector(method);
-            case "backward_scan" -> method == Oids.BTREE;
-            default -> null;
-        };
+        String name = property.toLowerCase(Locale.ROOT);
+        return found != null && OF_INDEXES.contains(name)
+                ? (Boolean) ListedMethod.of(found.part()).has(name)
+                : null;
     }
 
     /// @param number of a key column or an included column, from 1
@@ -50,7 +38,7 @@ public final class IndexProperties {
             return null;
         }
         IndexDescriptor index = found.part();
-        boolean isBtree = AccessMethods.oidOf(index) == Oids.BTREE;
+        boolean isBtree = ListedMethod.of(index) == ListedMethod.BTREE;
         boolean isKey = number <= index.orders().size();
         String name = property.toLowerCase(Locale.ROOT);
         return switch (name) {

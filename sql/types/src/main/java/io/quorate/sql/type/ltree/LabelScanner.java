@@ -6,7 +6,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.type.SqlType;
 import java.util.function.IntPredicate;
 
-/// Reads the tokens of an `ltree`, `lquery` or `ltxtquery`. Labels follow PostgreSQL 16, which added hyphens and longer
+/// Reads the tokens of an `ltree`, `lquery`, `ltxtquery` or `query_int`. Labels follow PostgreSQL 16, which added hyphens and longer
 /// labels, so that its data loads.
 final class LabelScanner {
     private static final int LABEL_CHARACTERS_MAX = 1_000;
@@ -72,6 +72,18 @@ final class LabelScanner {
                                     .formatted(length, LABEL_CHARACTERS_MAX, character()));
         }
         return label;
+    }
+
+    /// Reads an `integer`. As in PostgreSQL's `query_int`, a leading zero makes it octal.
+    long integer() {
+        Cancellation.step();
+        String sign = accept('-') ? "-" : "";
+        String digits = digits();
+        try {
+            return Integer.decode(sign + digits);
+        } catch (NumberFormatException _) {
+            throw syntaxError();
+        }
     }
 
     LabelPattern pattern() {

@@ -57,6 +57,11 @@ public record Ltree(List<String> labels) implements TypedValue, ValueSize.Sized 
         return joined;
     }
 
+    /// Whether an `ltxtquery` holds for the labels of this path.
+    public boolean satisfies(WordQuery<?> query) {
+        return query.matches(word -> labels.stream().anyMatch(((LabelPattern) word)::matches));
+    }
+
     @Override
     public SqlType type() {
         return ExtensionTypes.LTREE;

@@ -9,7 +9,7 @@ import io.quorate.sql.type.TypeErrors;
 import io.quorate.sql.type.ValueForm;
 import java.util.function.Function;
 
-/// The forms of `ltree`, `lquery` and `ltxtquery`, which all derive from a value's text. Paths sort label by label.
+/// The forms of `ltree`, `lquery`, `ltxtquery` and `query_int`, which all derive from a value's text. Paths sort label by label.
 public final class LtreeForm<V> extends ValueForm<V> {
     private static final int VERSION = 1;
 

@@ -12,7 +12,7 @@ import io.quorate.sql.type.hstore.HstoreForm;
 import io.quorate.sql.type.ltree.Lquery;
 import io.quorate.sql.type.ltree.Ltree;
 import io.quorate.sql.type.ltree.LtreeForm;
-import io.quorate.sql.type.ltree.Ltxtquery;
+import io.quorate.sql.type.ltree.WordQuery;
 import io.quorate.sql.type.network.InetForm;
 import io.quorate.sql.type.network.MacAddressForm;
 import io.quorate.sql.type.textsearch.TsQueryForm;
@@ -25,7 +25,9 @@ public final class ValueForms {
             Map.ofEntries(
                     Map.entry(ExtensionTypes.LTREE.oid(), new LtreeForm<>(Ltree::parse)),
                     Map.entry(ExtensionTypes.LQUERY.oid(), new LtreeForm<>(Lquery::parse)),
-                    Map.entry(ExtensionTypes.LTXTQUERY.oid(), new LtreeForm<>(Ltxtquery::parse)),
+                    Map.entry(ExtensionTypes.LTXTQUERY.oid(), new LtreeForm<>(WordQuery::ofLabels)),
+                    Map.entry(
+                            ExtensionTypes.QUERY_INT.oid(), new LtreeForm<>(WordQuery::ofIntegers)),
                     Map.entry(ExtensionTypes.HSTORE.oid(), new HstoreForm()),
                     Map.entry(ExtensionTypes.VECTOR.oid(), new VectorForm(ExtensionTypes.VECTOR)),
                     Map.entry(ExtensionTypes.HALFVEC.oid(), new VectorForm(ExtensionTypes.HALFVEC)),

@@ -12,13 +12,14 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/// A Boolean condition on the labels of a path in any position, such as `europe & !(north | east*)`.
+/// A Boolean expression over words, with `!`, `&`, `|` and parentheses: an `ltxtquery` or a `query_int`.
 ///
-/// @param postfix the operators `!`, `&` and `|`, and a `w` for each word. No method recurses, so any nesting is safe
+/// @param postfix the operators, and a `w` for each word. No method recurses, so any nesting is safe
 /// @param words in their order in `postfix`
-public record Ltxtquery(String postfix, List<LabelPattern> words)
+public record WordQuery<W>(SqlType type, String postfix, List<W> words)
         implements TypedValue, ValueSize.Sized {
     private static final int ITEMS_MAX = 10_000;
     private static final char WORD = 'w';
@@ -38,12 +39,23 @@ public record Ltxtquery(String postfix, List<LabelPattern> words)
         }
     }
 
+    /// Reads a condition on the labels of a path in any position, such as `europe & !(north | east*)`.
+    public static WordQuery<LabelPattern> ofLabels(String text) {
+        return parse(ExtensionTypes.LTXTQUERY, text, LabelScanner::pattern);
+    }
+
+    /// Reads a condition on the elements of an integer array, such as `1 & !(2 | 3)`.
+    public static WordQuery<Long> ofIntegers(String text) {
+        return parse(ExtensionTypes.QUERY_INT, text, LabelScanner::integer);
+    }
+
     /// The shunting-yard algorithm.
-    public static Ltxtquery parse(String text) {
-        LabelScanner in = new LabelScanner(ExtensionTypes.LTXTQUERY, text);
+    private static <W> WordQuery<W> parse(
+            SqlType type, String text, Function<LabelScanner, W> word) {
+        LabelScanner in = new LabelScanner(type, text);
         StringBuilder postfix = new StringBuilder();
         StringBuilder pending = new StringBuilder();
-        List<LabelPattern> words = new ArrayList<>();
+        List<W> words = new ArrayList<>();
         boolean wantsOperand = true;
         for (in.skipSpace(); wantsOperand || !in.isAtEnd(); in.skipSpace()) {
             if (wantsOperand && in.accept('!')) {
@@ -51,7 +63,8 @@ public record Ltxtquery(String postfix, List<LabelPattern> words)
             } else if (wantsOperand && in.accept('(')) {
                 pending.append('(');
             } else if (wantsOperand) {
-                words.add(in.pattern());
+                words.add(word.apply(in));
+                LabelScanner.requireAtMost(ITEMS_MAX, postfix.length(), type.name() + " items");
                 emit("!&", pending, postfix.append(WORD));
                 wantsOperand = false;
             } else if (in.accept('&')) {
@@ -74,7 +87,8 @@ public record Ltxtquery(String postfix, List<LabelPattern> words)
         if (!pending.isEmpty()) {
             throw in.syntaxError();
         }
-        return new Ltxtquery(postfix.toString(), List.copyOf(words));
+        LabelScanner.requireAtMost(ITEMS_MAX, postfix.length(), type.name() + " items");
+        return new WordQuery<>(type, postfix.toString(), List.copyOf(words));
     }
 
     /// Moves operators of these kinds from the top of the stack to the output.
@@ -85,25 +99,21 @@ public record Ltxtquery(String postfix, List<LabelPattern> words)
             postfix.append(pending.charAt(top));
             pending.setLength(top);
         }
-        LabelScanner.requireAtMost(ITEMS_MAX, postfix.length(), "ltxtquery items");
     }
 
-    public boolean matches(Ltree path) {
-        return fold(
-                word -> path.labels().stream().anyMatch(word::matches),
-                holds -> !holds,
-                Boolean::logicalAnd,
-                Boolean::logicalOr);
+    /// Whether the expression is true if exactly those words are that the predicate accepts.
+    public boolean matches(Predicate<W> isPresent) {
+        return fold(isPresent::test, holds -> !holds, Boolean::logicalAnd, Boolean::logicalOr);
     }
 
     /// Evaluates the expression from its words upwards.
     public <T> T fold(
-            Function<LabelPattern, T> word,
+            Function<W, T> word,
             UnaryOperator<T> not,
             BinaryOperator<T> and,
             BinaryOperator<T> or) {
         Deque<T> stack = new ArrayDeque<>();
-        Iterator<LabelPattern> remaining = words.iterator();
+        Iterator<W> remaining = words.iterator();
         for (int i = 0; i < postfix.length(); i++) {
             Cancellation.step();
             char item = postfix.charAt(i);
@@ -120,15 +130,11 @@ public record Ltxtquery(String postfix, List<LabelPattern> words)
     }
 
     @Override
-    public SqlType type() {
-        return ExtensionTypes.LTXTQUERY;
-    }
-
-    @Override
     public long heapBytes() {
         return postfix.length()
                 + words.stream()
-                        .mapToLong(each -> LabelPattern.OVERHEAD_BYTES + 2L * each.text().length())
+                        .mapToLong(
+                                each -> LabelPattern.OVERHEAD_BYTES + 2L * each.toString().length())
                         .sum();
     }
 
