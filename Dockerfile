@@ -12,12 +12,15 @@ RUN apt-get update \
   && rm -rf /var/lib/apt/lists/* \
   && groupadd --gid 10001 quorate \
   && useradd --uid 10001 --gid 10001 --create-home quorate \
-  && install -d -o 10001 -g 10001 /var/lib/quorate /quorate-data
+  && install -d -o 10001 -g 10001 /var/lib/quorate /quorate-data \
+  && mkdir /docker-entrypoint-initdb.d
 COPY --from=build /opt/quorate /opt/quorate
 # A cache fits only the runtime that wrote it, so it is trained in this stage.
 RUN /opt/quorate/libexec/train-aot || { cat /opt/quorate/training.log; echo "The image has no AOT cache."; }
 # The other half of the container's memory is for RocksDB, network buffers and the JVM itself.
 ENV QUORATE_HEAP=50% PGHOST=127.0.0.1 PGPORT=5433 PGUSER=quorate
+# `start` runs the scripts of this directory in a new cluster.
+ENV QUORATE_INIT_SCRIPTS=/docker-entrypoint-initdb.d
 ENV PATH=/opt/quorate/bin:$PATH
 USER 10001:10001
 VOLUME /var/lib/quorate

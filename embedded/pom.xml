@@ -22,6 +22,8 @@
       <exclusions>
         <!-- Only the command line exports traces. -->
         <exclusion><groupId>io.opentelemetry</groupId><artifactId>*</artifactId></exclusion>
+        <!-- Only the prompt of the shell needs a terminal. -->
+        <exclusion><groupId>org.jline</groupId><artifactId>*</artifactId></exclusion>
         <!-- The application chooses its own logging. -->
         <exclusion><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></exclusion>
       </exclusions>

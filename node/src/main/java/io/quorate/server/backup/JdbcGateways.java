@@ -40,7 +40,7 @@ public record JdbcGateways(List<String> urls) implements Gateways {
         try {
             return new JdbcConnection(Connections.open(urls.get(index), properties));
         } catch (SQLException failure) {
-            throw translated(failure);
+            throw translated(Connections.explained(failure, urls.get(index)));
         }
     }
 

@@ -16,7 +16,7 @@ final class DataPermissions {
     /// What a node keeps in its directory, and the directories of the nodes of one process.
     private static final Pattern OWN_NAMES =
             Pattern.compile(
-                    "raft|tso|recovery|snapshots|temporary|reserve|kv(\\.corrupt-\\d+)?|n\\d+");
+                    "raft|tso|recovery|snapshots|temporary|reserve|kv(\\.corrupt-\\d+)?|n\\d+|preparation\\.lock");
 
     private DataPermissions() {}
 

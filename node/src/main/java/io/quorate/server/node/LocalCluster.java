@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
@@ -34,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 public final class LocalCluster implements AutoCloseable {
     private final LocalHub hub = new LocalHub();
     private final List<QuorateNode> nodes = new ArrayList<>();
+
+    /// Opens a node again on its directory. Null until the cluster has started.
+    private @Nullable Function<NodeId, QuorateNode> reopener;
 
     /// Opens `count` nodes, less those that were decommissioned. One that halts is cut off from the others at once, as if its process had
     /// ended: what it still does for its transactions must not keep their locks alive.
@@ -121,19 +125,18 @@ public final class LocalCluster implements AutoCloseable {
                     hub.leave(node);
                     onHalt.halt(node, reason, cause);
                 };
-        List<Env> machines = new ArrayList<>();
-        for (NodeId id : ids) {
-            machines.add(
-                    MachineEnv.of(
-                            id, directory.resolve(id.toString()), hub.join(id), turns, cutOff));
-        }
+        Function<NodeId, Env> machine =
+                id ->
+                        MachineEnv.of(
+                                id, directory.resolve(id.toString()), hub.join(id), turns, cutOff);
+        Function<Env, QuorateNode> opener =
+                env -> new QuorateNode(env, clusterId, ids, faults, heap, connectionsMax, storage);
+        List<Env> machines = ids.stream().map(machine).toList();
         DirectoryGuard.requireCurrent(
                 machines.stream().collect(Collectors.toMap(Env::node, Env::disk)));
         // No node counts these threads as its load. Their failures arrive as outcomes.
-        openAll(
-                new MachineTasks(turns, _ -> {}),
-                machines,
-                env -> new QuorateNode(env, clusterId, ids, faults, heap, connectionsMax, storage));
+        openAll(new MachineTasks(turns, _ -> {}), machines, opener);
+        reopener = machine.andThen(opener);
         nodes.sort(Comparator.comparing(QuorateNode::id));
     }
 
@@ -201,9 +204,25 @@ public final class LocalCluster implements AutoCloseable {
         return List.copyOf(nodes);
     }
 
+    /// Stops a node as the others would see a crash: it is cut off first, and hands nothing over.
+    public synchronized void kill(QuorateNode node) {
+        nodes.remove(node);
+        hub.leave(node.id());
+        node.dropClients();
+        node.close();
+    }
+
+    /// Starts a [killed][#kill] node on its data. It does not listen for clients yet.
+    public synchronized QuorateNode restart(NodeId id) {
+        QuorateNode node = Objects.requireNonNull(reopener).apply(id);
+        nodes.add(node);
+        nodes.sort(Comparator.comparing(QuorateNode::id));
+        return node;
+    }
+
     /// Clients end first, on all nodes at once, so that none waits for a node that is closed already.
     @Override
-    public void close() {
+    public synchronized void close() {
         nodes.stream().map(QuorateNode::startEndingClients).toList().forEach(Task::join);
         for (QuorateNode node : nodes.reversed()) {
             hub.leave(node.id());

@@ -56,6 +56,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -109,14 +110,15 @@ public final class QuorateNode implements AutoCloseable {
                 StorageConfig.STANDARD);
     }
 
-    /// @param connectionsMax `max_connections`, as far as the limit on open files allows
+    /// @param connectionsMax `max_connections`, as far as the limit on open files allows; null for
+    ///     as many as the heap and that limit allow, without a warning
     public QuorateNode(
             Env machine,
             long clusterId,
             List<NodeId> nodes,
             NodeFaults faults,
             SharedHeap heap,
-            int connectionsMax,
+            @Nullable Integer connectionsMax,
             StorageConfig storage) {
         this(
                 machine,
@@ -138,12 +140,15 @@ public final class QuorateNode implements AutoCloseable {
             NodeDirectory directory,
             NodeFaults faults,
             SharedHeap heap,
-            int connectionsMax,
+            @Nullable Integer connectionsMax,
             StorageConfig storage) {
         DataPermissions.restrict(Path.of(machine.disk().machinePath("")));
         DescriptorBudget descriptors = descriptorBudget(machine, heap.nodes(), directory);
-        ClientLimits limits =
-                new ClientLimits(heap.budget(), fitConnections(connectionsMax, descriptors));
+        int wanted =
+                Objects.requireNonNullElse(
+                        connectionsMax,
+                        Math.min(heap.budget().connectionsMax(), descriptors.connections()));
+        ClientLimits limits = new ClientLimits(heap.budget(), fitConnections(wanted, descriptors));
         clientSocketsMax = limits.connectionsMax() + descriptors.loginSockets();
         PlacementConfig placement = PlacementConfig.STANDARD;
         new VersionMigration(machine, directory, JoinService.DESCRIBE).run();
@@ -363,6 +368,11 @@ public final class QuorateNode implements AutoCloseable {
             sql.setInsecure(false);
         }
         isPreparingLogins = false;
+    }
+
+    /// The version of PostgreSQL that the cluster was created with. Call it once the cluster answers.
+    public ClusterPostgresVersion postgresVersion() {
+        return new ClusterPostgresVersion(env, sql);
     }
 
     /// Whether a password or the host rules make the first superuser prove itself from everywhere.

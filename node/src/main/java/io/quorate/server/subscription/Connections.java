@@ -3,6 +3,7 @@ package io.quorate.server.subscription;
 import io.quorate.server.security.ClientTlsFactory;
 import io.quorate.sql.internal.replication.ConnectionString;
 import io.quorate.sql.internal.replication.DriverOptions;
+import java.net.ConnectException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
@@ -140,6 +141,19 @@ public final class Connections {
             }
         }
         throw Objects.requireNonNull(last, "a URL has a host");
+    }
+
+    /// Rewords a command's failure to reach any node, for which the driver blames "the postmaster".
+    /// Returns every other failure as it is.
+    public static SQLException explained(SQLException failure, String url) {
+        if (!(failure.getCause() instanceof ConnectException)) {
+            return failure;
+        }
+        return new SQLException(
+                "no node answers at %s; run `quorate start`, or give a running node's address with --url"
+                        .formatted(String.join(", ", optionsOf(url).addresses())),
+                failure.getSQLState(),
+                failure);
     }
 
     private static List<String> urlOfEachServer(Properties properties) {

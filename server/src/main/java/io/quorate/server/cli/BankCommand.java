@@ -2,6 +2,7 @@ package io.quorate.server.cli;
 
 import io.quorate.common.env.NodeId;
 import io.quorate.server.cli.admin.ConnectionUrl;
+import io.quorate.server.cli.discovery.Addresses;
 import io.quorate.server.node.FaultInjectionMarker;
 import io.quorate.server.node.NodeFaults;
 import io.quorate.server.node.PlantedFault;
@@ -66,6 +67,19 @@ final class BankCommand implements Callable<Integer> {
             description =
                     "run each node as a process of its own, and serve a page with the live total and buttons to kill, pause, slow and partition nodes")
     private boolean console;
+
+    @Option(
+            names = "--http-port",
+            paramLabel = "N",
+            description = "the port of that page (default: the first free one from 8433)")
+    private @Nullable Integer httpPort;
+
+    @Option(
+            names = "--pg-port",
+            paramLabel = "N",
+            description =
+                    "port of its own first node for PostgreSQL clients; the others take the next ones (default: any free ones)")
+    private int pgPort;
 
     @Option(
             names = "--kill-every",
@@ -195,9 +209,28 @@ final class BankCommand implements Callable<Integer> {
                         accounts,
                         hotAccount,
                         workers,
-                        console);
-        BankDemo demo = new BankDemo(config, new Nodes(), spec.commandLine().getOut());
+                        console,
+                        pgPort);
+        checkPorts();
+        BankDemo demo =
+                new BankDemo(config, new Nodes(pgPort, httpPort), spec.commandLine().getOut());
         return demo.run() ? 0 : 1;
+    }
+
+    private void checkPorts() {
+        for (int port = pgPort; pgPort != 0 && port - pgPort < nodes; port++) {
+            Addresses.bindable("--pg-port", JdbcUrls.LOOPBACK, Addresses.port("--pg-port", port));
+            if (Objects.equals(httpPort, port)) {
+                throw new IllegalStateException("--http-port needs a port of its own, not " + port);
+            }
+        }
+        if (httpPort != null) {
+            if (!console) {
+                throw new IllegalStateException("--http-port needs --console");
+            }
+            Addresses.bindable(
+                    "--http-port", JdbcUrls.LOOPBACK, Addresses.port("--http-port", httpPort));
+        }
     }
 
     private Map<Outage, Integer> outages() {
@@ -239,7 +272,7 @@ final class BankCommand implements Callable<Integer> {
         };
     }
 
-    private static final class Nodes implements DemoNodes {
+    private record Nodes(int pgPort, @Nullable Integer httpPort) implements DemoNodes {
         @Override
         public String mainClass() {
             return QuorateCommand.class.getName();
@@ -250,7 +283,8 @@ final class BankCommand implements Callable<Integer> {
             return new EmbeddedNodes(
                     count,
                     data,
-                    fault == null ? NodeFaults.NONE : PlantedFault.named(fault).faults());
+                    fault == null ? NodeFaults.NONE : PlantedFault.named(fault).faults(),
+                    pgPort);
         }
 
         @Override
@@ -265,7 +299,8 @@ final class BankCommand implements Callable<Integer> {
 
         @Override
         public Console serve(LiveBank bank) {
-            return new BankConsole(bank);
+            return new BankConsole(
+                    bank, httpPort == null ? HttpPort.defaults(List.of()) : new int[] {httpPort});
         }
     }
 }

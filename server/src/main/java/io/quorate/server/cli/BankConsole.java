@@ -40,7 +40,8 @@ final class BankConsole implements DemoNodes.Console {
                     .build();
     private final HttpPort port;
 
-    BankConsole(LiveBank bank) {
+    /// Takes the first of the ports that is free.
+    BankConsole(LiveBank bank, int[] ports) {
         this.bank = bank;
         Site site =
                 new Site(
@@ -51,7 +52,7 @@ final class BankConsole implements DemoNodes.Console {
             port =
                     new HttpPort(
                             InetAddress.getLoopbackAddress(),
-                            HttpPort.defaults(List.of()),
+                            ports,
                             null,
                             ProxyProtocol.NONE,
                             site,

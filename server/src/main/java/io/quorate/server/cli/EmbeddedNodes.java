@@ -20,7 +20,8 @@ final class EmbeddedNodes implements BankCluster {
     private final List<String> urls;
     private final Queue<String> halts = new ConcurrentLinkedQueue<>();
 
-    EmbeddedNodes(int count, Path data, NodeFaults faults) {
+    /// @param firstPort of the first node for clients; 0 for any
+    EmbeddedNodes(int count, Path data, NodeFaults faults, int firstPort) {
         cluster =
                 LocalCluster.start(
                         count,
@@ -32,7 +33,7 @@ final class EmbeddedNodes implements BankCluster {
                             halts.add(node + ": " + reason + ": " + cause.getMessage());
                         });
         urls =
-                cluster.listen(JdbcUrls.LOOPBACK, 0, false).stream()
+                cluster.listen(JdbcUrls.LOOPBACK, firstPort, true).stream()
                         .map(JdbcUrls::ofLoopbackPort)
                         .toList();
     }

@@ -4,6 +4,7 @@ import io.quorate.server.cli.discovery.Addresses;
 import io.quorate.server.cli.discovery.Guest;
 import io.quorate.server.cli.discovery.Initializer;
 import io.quorate.server.net.PeerTls;
+import io.quorate.server.node.ClusterPostgresVersion;
 import io.quorate.server.security.NodeCertificates;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -54,6 +55,13 @@ final class InitCommand implements Callable<Integer> {
             description = "how long to wait for the nodes (default: ${DEFAULT-VALUE})")
     private int timeoutSeconds = 120;
 
+    @Option(
+            names = "--postgres-version",
+            paramLabel = "N",
+            description =
+                    "the version of PostgreSQL, 15 or 18, that all databases of the new cluster have (default: ${DEFAULT-VALUE})")
+    private int postgresVersion = ClusterPostgresVersion.DEFAULT;
+
     @Override
     public Integer call() throws IOException {
         if (timeoutSeconds < 0) {
@@ -66,7 +74,8 @@ final class InitCommand implements Callable<Integer> {
         Initializer initializer =
                 new Initializer(
                         new Guest(Addresses.clusterId(cluster), tls),
-                        join.stream().map(Addresses::parse).toList());
+                        join.stream().map(Addresses::parse).toList(),
+                        postgresVersion);
         boolean isNew = initializer.run(Duration.ofSeconds(timeoutSeconds));
         PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
         out.println(

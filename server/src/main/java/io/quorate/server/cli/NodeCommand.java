@@ -8,6 +8,7 @@ import io.quorate.server.cli.discovery.AddressBook;
 import io.quorate.server.cli.discovery.Addresses;
 import io.quorate.server.cli.discovery.Guest;
 import io.quorate.server.cli.discovery.NodeIdentity;
+import io.quorate.server.cli.discovery.OrderedVersion;
 import io.quorate.server.internal.fault.FaultCommands;
 import io.quorate.server.monitor.NodeMonitor;
 import io.quorate.server.net.TcpNetwork;
@@ -211,6 +212,7 @@ final class NodeCommand implements Callable<Integer> {
         security.configure(node);
         monitoring.configure(node);
         storage.configure(node);
+        new OrderedVersion(env.disk()).apply(node, () -> Running.awaitReady(node));
         node.listen(pgAddress, security.clientTls());
         Running.awaitReady(node);
         security.resetHostRulesIfAsked(node);

@@ -8,6 +8,7 @@ import io.quorate.server.cli.admin.StandbyCommand;
 import io.quorate.server.cli.admin.StatusCommand;
 import io.quorate.server.cli.backup.BackupCommand;
 import io.quorate.server.cli.backup.RestoreCommand;
+import io.quorate.server.cli.shell.SqlCommand;
 import java.io.PrintWriter;
 import java.security.Security;
 import java.util.Map;
@@ -25,6 +26,7 @@ import picocli.CommandLine.Command;
             NodeCommand.class,
             InitCommand.class,
             CertCommand.class,
+            SqlCommand.class,
             StatusCommand.class,
             DrainCommand.class,
             DecommissionCommand.class,
@@ -49,8 +51,9 @@ public final class QuorateCommand {
 
     public static void main(String[] arguments) {
         String command = arguments.length > 0 ? arguments[0] : "";
-        if (command.matches("migrate|standby") && System.getenv(LOG_LEVEL) == null) {
-            // Warnings of the scratch node would be taken for those of the user's cluster.
+        boolean isPrompt = command.equals("demo") && arguments.length == 1;
+        if ((isPrompt || command.matches("migrate|standby")) && System.getenv(LOG_LEVEL) == null) {
+            // Warnings would garble the prompt, or be taken for those of the user's cluster.
             System.getProperties().putIfAbsent(LOG_LEVEL, "error");
         }
         Turns.provideCarriers();

@@ -174,6 +174,21 @@ final class Running implements Halt {
     /// @param ready run as soon as a signal would be handled
     static int untilStopped(Runnable ready, AutoCloseable running) {
         CountDownLatch closed = new CountDownLatch(1);
+        onShutdown(() -> {
+            running.close();
+            closed.countDown();
+        });
+        ready.run();
+        try {
+            closed.await();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return 0;
+    }
+
+    /// Closes something when the process ends.
+    static void onShutdown(AutoCloseable running) {
         Runtime.getRuntime()
                 .addShutdownHook(
                         Thread.ofPlatform()
@@ -185,14 +200,6 @@ final class Running implements Halt {
                                         log.error("did not close cleanly", e);
                                         endProcess();
                                     }
-                                    closed.countDown();
                                 }));
-        ready.run();
-        try {
-            closed.await();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-        return 0;
     }
 }

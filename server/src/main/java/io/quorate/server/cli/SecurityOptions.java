@@ -132,7 +132,8 @@ final class SecurityOptions {
         err.flush();
     }
 
-    private static String password() {
+    /// The superuser's first password; empty for none.
+    static String password() {
         return System.getenv().getOrDefault(PASSWORD, "");
     }
 

@@ -8,16 +8,22 @@ import io.quorate.server.node.NodeFaults;
 import io.quorate.server.node.QuorateNode;
 import io.quorate.server.node.StorageConfig;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -32,7 +38,6 @@ import picocli.CommandLine.Spec;
 final class StartCommand implements Callable<Integer> {
     private static final int DEFAULT_PORT = 5433;
     private static final int NODES_MAX = 7;
-    private static final String HOST = "127.0.0.1";
 
     @Spec private @Nullable CommandSpec spec;
 
@@ -42,6 +47,7 @@ final class StartCommand implements Callable<Integer> {
     @Mixin private MonitoringOptions monitoring = new MonitoringOptions();
     @Mixin private ScheduleOptions backups = new ScheduleOptions();
     @Mixin private UpgradeOptions upgrade = new UpgradeOptions();
+    @Mixin private Preparation preparation = new Preparation();
 
     @SuppressWarnings("UnusedVariable") // Configuration reads it before the others are parsed.
     @Mixin
@@ -53,6 +59,18 @@ final class StartCommand implements Callable<Integer> {
             description = "where data is kept (default: ${DEFAULT-VALUE})",
             defaultValue = "quorate-data")
     private Path data = Path.of("quorate-data");
+
+    @Option(
+            names = "--temporary",
+            description = "keep the data in a temporary directory, and delete it at the stop")
+    private boolean isTemporary;
+
+    @Option(
+            names = "--pg-host",
+            paramLabel = "HOST",
+            description = "where it listens for PostgreSQL clients (default: ${DEFAULT-VALUE})",
+            defaultValue = "127.0.0.1")
+    private String pgHost = "127.0.0.1";
 
     @Option(
             names = "--pg-port",
@@ -70,74 +88,83 @@ final class StartCommand implements Callable<Integer> {
     private int nodes = 3;
 
     @Override
-    public Integer call() throws IOException {
-        monitoring.openLog(Objects.requireNonNull(spec).commandLine());
+    public Integer call() throws IOException, SQLException {
+        CommandLine line = Objects.requireNonNull(spec).commandLine();
+        monitoring.openLog(line);
         if (nodes < 1 || nodes > NODES_MAX) {
             throw new IllegalStateException("--nodes is 1 to 7, not " + nodes);
         }
+        if (isTemporary && line.getParseResult().hasMatchedOption("--data")) {
+            throw new IllegalStateException("give --temporary or --data, not both");
+        }
         checkPorts();
-        checkDirectory();
         monitoring.check(nodes, exactPorts());
-        security.load(monitoring.listeners());
+        Map<Exposure.Listener, InetAddress> listeners = new HashMap<>(monitoring.listeners());
+        listeners.put(
+                Exposure.Listener.SQL, Addresses.bindable("--pg-host", pgHost, 0).getAddress());
+        security.load(listeners);
         backups.load();
         upgrade.check();
-        for (int node = 1; node <= nodes; node++) {
-            upgrade.store(data.toAbsolutePath().resolve("n" + node));
+        preparation.check();
+        try (Lifetime lifetime = new Lifetime()) {
+            if (isTemporary) {
+                data = lifetime.temporaryDirectory();
+            }
+            lifetime.add(monitoring, MonitoringOptions::close);
+            preparation.run(data.toAbsolutePath(), this::open, lifetime, line.getErr());
+            checkDirectory();
+            return serve(lifetime, line);
         }
-        LocalCluster cluster =
-                LocalCluster.start(
-                        nodes,
-                        data.toAbsolutePath(),
-                        Addresses.clusterId("local"),
-                        NodeFaults.NONE,
-                        new Running(),
-                        connections.connectionsMax(),
-                        storage.config(StorageConfig.SHARED_PROCESS));
-        Integer wanted = pgPort;
-        List<Integer> ports;
-        List<HttpPort> consoles = new ArrayList<>();
-        Runnable close =
-                () -> {
-                    consoles.forEach(HttpPort::close);
-                    cluster.close();
-                    monitoring.close();
-                };
-        try {
-            cluster.nodes().forEach(security::configure);
-            cluster.nodes().forEach(monitoring::configure);
-            cluster.nodes().forEach(storage::configure);
-            ports =
-                    cluster.listen(
-                            HOST,
-                            wanted == null ? DEFAULT_PORT : wanted,
-                            wanted != null,
-                            security.clientTls());
-            cluster.nodes().forEach(Running::awaitReady);
-            security.resetHostRulesIfAsked(cluster.nodes().getFirst());
-            security.checkAccess(cluster.nodes().getFirst(), spec.commandLine().getErr());
-            cluster.nodes().forEach(backups::start);
-            openConsoles(cluster.nodes(), consoles);
-        } catch (IOException | RuntimeException failed) {
-            close.run();
-            throw failed;
-        }
-        return Running.untilStopped(() -> report(ports, consoles), close::run);
     }
 
-    private void openConsoles(List<QuorateNode> running, List<HttpPort> opened) throws IOException {
-        for (QuorateNode node : running) {
+    private LocalCluster open(Path directory) {
+        for (int node = 1; node <= nodes; node++) {
+            upgrade.store(directory.resolve("n" + node));
+        }
+        return LocalCluster.start(
+                nodes,
+                directory,
+                Addresses.clusterId("local"),
+                NodeFaults.NONE,
+                new Running(),
+                connections.connectionsMax(),
+                storage.config(StorageConfig.SHARED_PROCESS));
+    }
+
+    private int serve(Lifetime lifetime, CommandLine line) throws IOException {
+        LocalCluster cluster =
+                isTemporary
+                        ? lifetime.startNew(() -> open(data))
+                        : lifetime.add(open(data.toAbsolutePath()), LocalCluster::close);
+        cluster.nodes().forEach(security::configure);
+        cluster.nodes().forEach(monitoring::configure);
+        cluster.nodes().forEach(storage::configure);
+        List<Integer> ports =
+                cluster.listen(
+                        pgHost,
+                        Objects.requireNonNullElse(pgPort, DEFAULT_PORT),
+                        pgPort != null,
+                        security.clientTls());
+        cluster.nodes().forEach(Running::awaitReady);
+        preparation.checkVersion(cluster.nodes().getFirst());
+        security.resetHostRulesIfAsked(cluster.nodes().getFirst());
+        security.checkAccess(cluster.nodes().getFirst(), line.getErr());
+        cluster.nodes().forEach(backups::start);
+        List<HttpPort> consoles = new ArrayList<>();
+        for (QuorateNode node : cluster.nodes()) {
             HttpPort http =
                     monitoring.open(
-                            opened.size(),
-                            running.size(),
+                            consoles.size(),
+                            ports.size(),
                             List.of(),
                             List.of(),
                             security,
                             node::monitor);
             if (http != null) {
-                opened.add(http);
+                consoles.add(lifetime.add(http, HttpPort::close));
             }
         }
+        return Running.untilStopped(() -> report(line.getOut(), ports, consoles), lifetime);
     }
 
     /// The ports for PostgreSQL clients, if `--pg-port` fixes them.
@@ -150,7 +177,7 @@ final class StartCommand implements Callable<Integer> {
 
     private void checkPorts() {
         for (int port : exactPorts()) {
-            Addresses.bindable("--pg-port", HOST, Addresses.port("--pg-port", port));
+            Addresses.bindable("--pg-port", pgHost, Addresses.port("--pg-port", port));
         }
     }
 
@@ -184,16 +211,16 @@ final class StartCommand implements Callable<Integer> {
                 .count();
     }
 
-    private void report(List<Integer> ports, List<HttpPort> consoles) {
-        if (spec == null) {
-            throw new IllegalStateException("picocli gives every command its spec");
-        }
+    private void report(PrintWriter out, List<Integer> ports, List<HttpPort> consoles) {
+        String host = pgHost.matches("0\\.0\\.0\\.0|::") ? "127.0.0.1" : pgHost;
+        String inUrl = host.contains(":") ? "[" + host + "]" : host;
         String hosts =
-                ports.stream().map(port -> HOST + ":" + port).collect(Collectors.joining(","));
-        var out = spec.commandLine().getOut();
+                ports.stream().map(port -> inUrl + ":" + port).collect(Collectors.joining(","));
+        String database = preparation.encodedDatabase();
         out.printf("Quorate runs: %d nodes, data in %s%n", ports.size(), data);
-        out.printf("  psql -h %s -p %d -U quorate%n", HOST, ports.getFirst());
-        out.printf("  jdbc:postgresql://%s/quorate?user=quorate%n", hosts);
+        out.printf("  psql -h %s -p %d -U quorate%n", host, ports.getFirst());
+        out.printf("  jdbc:postgresql://%s/%s?user=quorate%n", hosts, database);
+        out.printf("  quorate sql --url postgresql://%s/%s%n", hosts, database);
         if (!consoles.isEmpty()) {
             out.println(
                     "  console: "
@@ -201,7 +228,7 @@ final class StartCommand implements Callable<Integer> {
                                     .map(HttpPort::url)
                                     .collect(Collectors.joining(" ")));
         }
-        out.println("Ctrl-C stops it.");
+        out.println(isTemporary ? "Ctrl-C stops it, and deletes its data." : "Ctrl-C stops it.");
         out.flush();
     }
 }

@@ -147,12 +147,9 @@ final class SchemaCopy {
                 client.execute(
                         "CREATE DATABASE " + SqlClient.identifier(name) + " TEMPLATE template0");
             }
-            if (postgresVersion != PresentedVersion.DEFAULT) {
-                setVersion(client, name, "POSTGRES_VERSION", postgresVersion, "reports");
-            }
-            if (postgresVersion != PresentedVersion.DEFAULT || values != PresentedVersion.DEFAULT) {
-                setVersion(client, name, "POSTGRES_VALUES", values, "computes the values of");
-            }
+            // Also for the default version, since the target's template may have another.
+            setVersion(client, name, "POSTGRES_VERSION", postgresVersion, "reports");
+            setVersion(client, name, "POSTGRES_VALUES", values, "computes the values of");
         }
         try (SqlClient client = target.connect(name)) {
             client.allowViews();

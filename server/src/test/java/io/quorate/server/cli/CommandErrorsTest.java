@@ -33,6 +33,8 @@ final class CommandErrorsTest {
                     .contains(":" + port, "--listen");
             assertThat(error(ALONE + "--listen 127.0.0.1:0 --pg-port " + port))
                     .contains(":" + port, "--pg-port");
+            assertThat(error("demo bank --console --http-port " + port))
+                    .contains(":" + port, "--http-port");
             assertThat(error("start --data DIR --pg-port " + port))
                     .contains(":" + port, "--pg-port");
         }
@@ -48,6 +50,11 @@ final class CommandErrorsTest {
         assertThat(error(node + "1=127.0.0.1")).contains("host:port");
         assertThat(error(node + "1=127.0.0.1:70000")).contains("0 to 65535");
         assertThat(error("start --data DIR --pg-port 70000")).contains("--pg-port is 0 to 65535");
+        assertThat(error("start --data DIR --temporary --pg-port 0")).contains("not both");
+        assertThat(error("init --join 127.0.0.1:1 --postgres-version 16")).contains("15 or 18");
+        assertThat(error("demo bank --http-port 0")).contains("needs --console");
+        assertThat(error("demo bank --console --pg-port 70000"))
+                .contains("--pg-port is 0 to 65535");
         assertThat(error("slt --url nonsense DIR")).contains("no address like postgresql://");
         assertThat(error("slt --url postgresql://127.0.0.1:1/none DIR/none.test"))
                 .contains("none.test: no such file");

@@ -115,14 +115,19 @@ The lists include the functions behind operators and casts, and those that need 
                 .filter(command -> !command.getCommandSpec().helpCommand())
                 .flatMap(command ->
                         command.getSubcommands().isEmpty()
-                                ? Stream.of(command.getCommandSpec())
+                                        || command.getCommand() instanceof DemoCommand
+                                ? Stream.concat(
+                                        Stream.of(command.getCommandSpec()), commandsBelow(command))
                                 : commandsBelow(command));
     }
 
     private static String section(CommandSpec command) {
         StringBuilder text = new StringBuilder();
         text.append("\n## ").append(command.qualifiedName()).append("\n\n");
-        text.append(purpose(command)).append("\n\n| Argument | Meaning |\n|---|---|\n");
+        text.append(purpose(command)).append("\n");
+        if (!(command.userObject() instanceof DemoCommand)) {
+            text.append("\n| Argument | Meaning |\n|---|---|\n");
+        }
         for (ArgSpec parameter : command.positionalParameters()) {
             text.append(row(code(parameter.paramLabel()), meaning(parameter)));
         }

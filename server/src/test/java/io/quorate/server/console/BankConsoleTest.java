@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.cli.QuorateCommand;
 import io.quorate.testing.LongTier;
+import io.quorate.tools.bank.cluster.FreePorts;
 import java.io.BufferedReader;
 import java.io.PipedReader;
 import java.io.PipedWriter;
 import java.io.PrintWriter;
-import java.net.URI;
 import java.nio.file.Path;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
@@ -23,6 +23,7 @@ final class BankConsoleTest {
 
     @Test
     void requestsOfTheOtherPagesReachANode(@TempDir Path directory) throws Exception {
+        int port = FreePorts.take(1).getFirst();
         PipedReader printed = new PipedReader(1 << 20);
         PrintWriter out = new PrintWriter(new PipedWriter(printed));
         FutureTask<Integer> demo =
@@ -33,6 +34,7 @@ final class BankConsoleTest {
                                 "demo",
                                 "bank",
                                 "--console",
+                                "--http-port=" + port,
                                 "--seconds=300",
                                 "--workers=4",
                                 "--data=" + directory);
@@ -46,8 +48,8 @@ final class BankConsoleTest {
                         .findFirst()
                         .orElseThrow();
 
-        int port = URI.create(url.substring(url.indexOf("http://"))).getPort();
         try {
+            assertThat(url).endsWith(":" + port);
             for (String route : PageRoutes.ALL) {
                 assertThat(answer(port, route, "").status()).as(route).isEqualTo(200);
             }

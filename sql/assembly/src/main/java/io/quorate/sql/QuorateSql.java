@@ -24,6 +24,7 @@ import io.quorate.sql.backup.Backups;
 import io.quorate.sql.backup.HistoryRetention;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.dialect.PostgresVersion;
 import io.quorate.sql.ddl.online.JobResumer;
 import io.quorate.sql.ddl.recompute.ComputedDataJobs;
 import io.quorate.sql.ddl.recompute.YieldingSessions;
@@ -487,6 +488,14 @@ public final class QuorateSql implements SqlEngine, LoginPath.Source, AutoClosea
         logins.storeInitialPassword();
         sessions.startUpgrades();
         env.tasks().startLoop("load-optimizer", services.planning().planner()::load);
+    }
+
+    /// The major version of PostgreSQL that a database has in the newest catalog; the default for an
+    /// unknown name. Throws while the cluster does not answer.
+    public int postgresVersionOf(String database) {
+        schemas.refresh();
+        DatabaseDescriptor found = schemas.catalog().database(database);
+        return (found == null ? PostgresVersion.DEFAULT : found.postgresVersion()).major();
     }
 
     /// Whether a password or the host rules make the first superuser prove itself from everywhere.

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param fault a rule that the demo's own cluster breaks on purpose, as `--break` names it
 /// @param hotAccount whether every transfer pays into one account
 /// @param console whether a web page shows the run and inflicts outages on request
+/// @param firstPgPort where the first of the demo's own nodes serves clients; 0 for any free ports
 public record BankConfig(
         List<String> urls,
         @Nullable Path data,
@@ -28,7 +29,8 @@ public record BankConfig(
         int accounts,
         boolean hotAccount,
         int workers,
-        boolean console) {
+        boolean console,
+        int firstPgPort) {
     private static final int NODES_MAX = 7;
 
     public BankConfig {
@@ -44,6 +46,9 @@ public record BankConfig(
         require(
                 !console || (urls.isEmpty() && nodes >= 3),
                 "--console disrupts three or more nodes that the demo started itself, so it cannot go with --url or fewer --nodes.");
+        require(
+                urls.isEmpty() || firstPgPort == 0,
+                "--pg-port is for nodes that the demo starts itself, so it cannot go with --url.");
         for (Outage outage : Outage.values()) {
             if (outages.containsKey(outage)) {
                 require(outages.get(outage) > 0, outage.option + " is a number of seconds");

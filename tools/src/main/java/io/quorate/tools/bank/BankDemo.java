@@ -124,7 +124,12 @@ public final class BankDemo {
         }
         if (config.hasProcesses()) {
             return new NodeProcesses(
-                    server.mainClass(), config.nodes(), data, fault, config.injectsFaults());
+                    arguments -> NodeProcesses.commandLine(server.mainClass(), arguments),
+                    config.nodes(),
+                    data,
+                    fault,
+                    config.injectsFaults(),
+                    config.firstPgPort());
         }
         return server.embed(config.nodes(), data, fault);
     }

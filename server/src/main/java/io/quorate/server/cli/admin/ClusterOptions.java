@@ -54,13 +54,42 @@ public final class ClusterOptions {
 
     /// @param parameters to add to the URL's own; may be empty
     private Connection connect(String parameters) throws SQLException {
+        Properties properties = properties(DrainWire.ADMIN_APPLICATION);
+        properties.setProperty("socketTimeout", "60");
+        String completed = completed(url, parameters);
+        return CommandSessions.open(
+                () -> open(completed, properties),
+                Connections.optionsOf(completed).options().getOrDefault("options", ""));
+    }
+
+    /// The URL as it was given. It may hold a password.
+    public String url() {
+        return url;
+    }
+
+    /// Opens a session for the user's own SQL, so it keeps the default settings of its role.
+    ///
+    /// @param password applies if neither the URL nor the environment has one; may be empty
+    public static Connection connectForUser(String url, String password) throws SQLException {
+        Properties properties = properties("quorate sql");
+        properties.setProperty("tcpKeepAlive", "true");
+        if (!password.isEmpty()) {
+            properties.setProperty("password", password);
+        }
+        return open(completed(url, ""), properties);
+    }
+
+    private static Properties properties(String application) {
         Properties properties = new Properties();
         properties.setProperty("user", ConnectionUrl.DEFAULT_NAME);
-        properties.setProperty("ApplicationName", DrainWire.ADMIN_APPLICATION);
+        properties.setProperty("ApplicationName", application);
         // Otherwise the driver may send the name only after the login.
         properties.setProperty("assumeMinServerVersion", "15");
         properties.setProperty("connectTimeout", "5");
-        properties.setProperty("socketTimeout", "60");
+        return properties;
+    }
+
+    private static String completed(String url, String parameters) {
         // The driver has a form without a host, too.
         String jdbc =
                 url.matches("jdbc:postgresql:(?!//).*")
@@ -69,10 +98,15 @@ public final class ClusterOptions {
         if (!parameters.isEmpty()) {
             jdbc += (jdbc.contains("?") ? "&" : "?") + parameters;
         }
-        String completed = ConnectionUrl.completed(jdbc, System.getenv());
-        return CommandSessions.open(
-                () -> Connections.open(completed, properties),
-                Connections.optionsOf(completed).options().getOrDefault("options", ""));
+        return ConnectionUrl.completed(jdbc, System.getenv());
+    }
+
+    private static Connection open(String url, Properties properties) throws SQLException {
+        try {
+            return Connections.open(url, properties);
+        } catch (SQLException failure) {
+            throw Connections.explained(failure, url);
+        }
     }
 
     /// For a command that spreads its work over the nodes. Each URL holds the password.

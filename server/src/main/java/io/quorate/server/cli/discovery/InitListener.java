@@ -7,6 +7,7 @@ import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.server.net.TcpNetwork;
+import io.quorate.server.node.ClusterPostgresVersion;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,19 @@ final class InitListener implements AutoCloseable {
                     Codecs.versioned(1, Request.class),
                     Codecs.versioned(1, Reply.class));
 
+    /// Replaces [#INIT] for a cluster that is not to have the default version of PostgreSQL. A node of
+    /// an earlier release does not answer it, and so no bootstrap begins.
+    static final Network.Service<VersionedRequest, Reply> INIT_VERSIONED =
+            new Network.Service<>(
+                    "cluster-init-versioned",
+                    Codecs.versioned(1, VersionedRequest.class),
+                    Codecs.versioned(1, Reply.class));
+
+    record VersionedRequest(Request request, int postgresVersion) {}
+
+    /// The order to bootstrap a cluster as this node.
+    record Order(NodeId id, int postgresVersion) {}
+
     /// @param nodes the addresses of the first nodes, from node 1 on
     /// @param position of the called node among them, from 1
     /// @param begins false only to ask whether the node would take part
@@ -32,7 +46,7 @@ final class InitListener implements AutoCloseable {
     private final NodeIdentity.Flags flags;
     private final TcpNetwork network;
     private final Env env;
-    private final Promise<NodeId> assigned = new Promise<>();
+    private final Promise<Order> assigned = new Promise<>();
 
     InitListener(Path data, NodeIdentity.Flags flags, Guest guest, MachineEnv.Halt onHalt) {
         this.flags = flags;
@@ -46,11 +60,12 @@ final class InitListener implements AutoCloseable {
                         null);
         env = MachineEnv.of(TcpNetwork.UNNUMBERED, data, network, onHalt);
         network.attach(env);
-        network.serve(INIT, (_, request) -> answer(request));
+        network.serve(INIT, (_, request) -> answer(request, ClusterPostgresVersion.DEFAULT));
+        network.serve(INIT_VERSIONED, (_, call) -> answer(call.request(), call.postgresVersion()));
     }
 
-    /// Waits for the order to bootstrap, and returns this node's id; null if none came in time.
-    @Nullable NodeId await(long timeoutNanos) {
+    /// Waits for the order to bootstrap; null if none came in time.
+    @Nullable Order await(long timeoutNanos) {
         return assigned.await(env, timeoutNanos);
     }
 
@@ -60,7 +75,7 @@ final class InitListener implements AutoCloseable {
     }
 
     /// The ids follow from the nodes' own lists, so concurrent commands cannot assign different ones.
-    private Reply answer(Request request) {
+    private Reply answer(Request request, int postgresVersion) {
         List<String> own = flags.join().stream().map(Addresses::text).toList();
         if (!own.equals(request.nodes())) {
             return new Reply(
@@ -85,7 +100,7 @@ final class InitListener implements AutoCloseable {
             return new Reply(flags.bootstrapRefusal());
         }
         if (request.begins()) {
-            assigned.complete(position);
+            assigned.complete(new Order(position, postgresVersion));
         }
         return new Reply(null);
     }

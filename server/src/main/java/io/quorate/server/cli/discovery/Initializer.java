@@ -2,6 +2,7 @@ package io.quorate.server.cli.discovery;
 
 import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.server.net.GuestCall;
+import io.quorate.server.node.ClusterPostgresVersion;
 import io.quorate.server.node.JoinService;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -21,14 +22,17 @@ public final class Initializer {
 
     private final Guest guest;
     private final List<InetSocketAddress> nodes;
+    private final int postgresVersion;
     private boolean hasBegun;
 
-    public Initializer(Guest guest, List<InetSocketAddress> nodes) {
+    public Initializer(Guest guest, List<InetSocketAddress> nodes, int postgresVersion) {
+        ClusterPostgresVersion.check(postgresVersion);
         if (nodes.isEmpty() || Set.copyOf(nodes).size() < nodes.size()) {
             throw new IllegalStateException("--join must name each of the first nodes once");
         }
         this.guest = guest;
         this.nodes = nodes;
+        this.postgresVersion = postgresVersion;
     }
 
     /// Returns once the cluster exists: true if this call has begun it. Throws if a node refuses, or the time is over.
@@ -72,7 +76,15 @@ public final class Initializer {
         for (InetSocketAddress node : receivers) {
             InitListener.Request request =
                     new InitListener.Request(names, nodes.indexOf(node) + 1, begins);
-            results.put(node, guest.ask(node, null, InitListener.INIT, request));
+            results.put(
+                    node,
+                    postgresVersion == ClusterPostgresVersion.DEFAULT
+                            ? guest.ask(node, null, InitListener.INIT, request)
+                            : guest.ask(
+                                    node,
+                                    null,
+                                    InitListener.INIT_VERSIONED,
+                                    new InitListener.VersionedRequest(request, postgresVersion)));
         }
         Guest.replies(results)
                 .forEach((node, reply) -> {

@@ -14,6 +14,7 @@ import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.internal.DirectoryOrigin;
 import io.quorate.raftstore.internal.recovery.StoreIdentity;
 import io.quorate.server.net.GuestCall;
+import io.quorate.server.node.ClusterPostgresVersion;
 import io.quorate.server.node.JoinService;
 import io.quorate.server.recovery.Journal;
 import io.quorate.tso.internal.VersionMigration;
@@ -217,6 +218,8 @@ public final class NodeIdentity {
 
     /// Stores nothing until the cluster or `quorate init` has said which node this is.
     private Found startEmpty() throws IOException {
+        // An order that was stored without its map must not apply to a cluster that the node joins.
+        new OrderedVersion(disk).store(ClusterPostgresVersion.DEFAULT);
         for (int attempt = 0; ; attempt++) {
             Map<InetSocketAddress, ClusterMap> maps = replicatedMaps(askSeeds());
             Found found = maps.isEmpty() ? awaitInit() : enter(maps, attempt);
@@ -231,11 +234,13 @@ public final class NodeIdentity {
     private @Nullable Found awaitInit() throws IOException {
         try (InitListener listener = new InitListener(data, flags, guest, onHalt)) {
             while (true) {
-                NodeId id = listener.await(RETRY_NANOS);
-                if (id != null) {
+                InitListener.Order order = listener.await(RETRY_NANOS);
+                if (order != null) {
+                    NodeId id = order.id();
                     // With this map stored, a restart continues the bootstrap.
                     ClusterMap first = firstMapOfJoin();
                     checkWritable();
+                    new OrderedVersion(disk).store(order.postgresVersion());
                     NodeDirectory.store(disk, id, first);
                     return new Found(record(id, first), NodeDirectory.open(disk, id, first));
                 }
@@ -457,6 +462,7 @@ public final class NodeIdentity {
             names.addAll(disk.list("raft"));
             names.removeAll(
                     List.of("lost+found", "raft", "LOCK", "cluster.new", "fault-injection"));
+            names.removeIf(name -> name.startsWith(OrderedVersion.FILE));
             if (!names.isEmpty()) {
                 throw new IllegalStateException(
                         data

@@ -70,6 +70,26 @@ final class DiscoveryTest {
     }
 
     @Test
+    void initGivesAllDatabasesTheVersionOfPostgres() throws SQLException {
+        join(1, 2, 3);
+        assertThat(machines.initAs(18, PATIENCE, 1, 2, 3)).isTrue();
+        for (int machine = 1; machine <= 3; machine++) {
+            try (Connection connection = machines.connect(machine)) {
+                assertThat(connection.getMetaData().getDatabaseMajorVersion()).isEqualTo(18);
+            }
+            assertThat(machines.data(machine).resolve("raft/" + OrderedVersion.FILE))
+                    .doesNotExist();
+        }
+
+        // A node that carries out its order late leaves a later change alone.
+        machines.update(1, "ALTER DATABASE quorate POSTGRES_VERSION 15");
+        machines.node(2).postgresVersion().initialize(18);
+        try (Connection connection = machines.connect(2)) {
+            assertThat(connection.getMetaData().getDatabaseMajorVersion()).isEqualTo(15);
+        }
+    }
+
+    @Test
     void oneCommandAddsANodeRebuildsItAndReplacesARemovedOne() throws IOException, SQLException {
         bootstrapWithPeers();
         join(4);

@@ -79,7 +79,11 @@ final class Machines implements AutoCloseable {
     }
 
     boolean init(Duration timeout, int... machines) {
-        return new Initializer(GUEST, addresses(machines)).run(timeout);
+        return initAs(15, timeout, machines);
+    }
+
+    boolean initAs(int postgresVersion, Duration timeout, int... machines) {
+        return new Initializer(GUEST, addresses(machines), postgresVersion).run(timeout);
     }
 
     /// Waits until the machine's node has started.
@@ -214,6 +218,11 @@ final class Machines implements AutoCloseable {
                         20,
                         StorageConfig.STANDARD);
         run.parts().onStop(node::close);
+        try {
+            new OrderedVersion(env.disk()).apply(node, () -> {});
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
         node.listen(new InetSocketAddress(flags.listen().getAddress(), 0));
         return node;
     }

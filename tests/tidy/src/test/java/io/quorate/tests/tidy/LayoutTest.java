@@ -40,27 +40,29 @@ class LayoutTest {
 
     /// Third-party packages and the only packages of ours that may use them.
     private static final Map<String, List<String>> THIRD_PARTY =
-            Map.of(
-                    "org.apache.calcite",
-                    List.of("io.quorate.sql.optimize"),
-                    "org.rocksdb",
-                    List.of("io.quorate.region.engine"),
-                    "io.netty",
-                    List.of("io.quorate.pgwire", "io.quorate.server.net"),
-                    "org.bouncycastle",
-                    List.of("io.quorate.server.security", "io.quorate.sql.function.crypto"),
-                    "io.prometheus",
-                    List.of("io.quorate.common.metrics", "io.quorate.server.monitor"),
-                    "software.amazon",
-                    List.of("io.quorate.server.backup.storage"),
-                    "io.opentelemetry",
-                    List.of("io.quorate.server.tracing"),
-                    "picocli",
-                    List.of("io.quorate.server.cli", "io.quorate.tools.slt"),
-                    "com.zaxxer.hikari",
-                    List.of("io.quorate.tools.bank"),
-                    "org.postgresql",
-                    List.of("io.quorate.server", "io.quorate.tools", "io.quorate.embedded"));
+            Map.ofEntries(
+                    Map.entry("org.apache.calcite", List.of("io.quorate.sql.optimize")),
+                    Map.entry("org.rocksdb", List.of("io.quorate.region.engine")),
+                    Map.entry("io.netty", List.of("io.quorate.pgwire", "io.quorate.server.net")),
+                    Map.entry(
+                            "org.bouncycastle",
+                            List.of(
+                                    "io.quorate.server.security",
+                                    "io.quorate.sql.function.crypto")),
+                    Map.entry(
+                            "io.prometheus",
+                            List.of("io.quorate.common.metrics", "io.quorate.server.monitor")),
+                    Map.entry("software.amazon", List.of("io.quorate.server.backup.storage")),
+                    Map.entry("io.opentelemetry", List.of("io.quorate.server.tracing")),
+                    Map.entry("picocli", List.of("io.quorate.server.cli", "io.quorate.tools.slt")),
+                    Map.entry("org.jline", List.of("io.quorate.server.cli.shell")),
+                    Map.entry("com.zaxxer.hikari", List.of("io.quorate.tools.bank")),
+                    Map.entry(
+                            "org.postgresql",
+                            List.of(
+                                    "io.quorate.server",
+                                    "io.quorate.tools",
+                                    "io.quorate.embedded")));
 
     /// Where the machine's own time, chance, threads, files and sockets may be touched.
     private static final List<String> MACHINE =

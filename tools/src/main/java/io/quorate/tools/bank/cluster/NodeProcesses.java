@@ -65,14 +65,31 @@ public final class NodeProcesses implements BankCluster {
             Path data,
             @Nullable String fault,
             boolean isRelayed) {
+        this(launcher, count, data, fault, isRelayed, 0);
+    }
+
+    /// @param firstPgPort where the first node serves clients, and the others on the next ports; 0 for any
+    public NodeProcesses(
+            UnaryOperator<List<String>> launcher,
+            int count,
+            Path data,
+            @Nullable String fault,
+            boolean isRelayed,
+            int firstPgPort) {
         this.launcher = launcher;
         this.data = data;
         this.fault = fault;
         try {
             Files.createDirectories(data);
-            List<Integer> ports = FreePorts.take((isRelayed ? 4 : 3) * count);
+            List<Integer> chosen =
+                    firstPgPort == 0
+                            ? List.of()
+                            : IntStream.range(firstPgPort, firstPgPort + count).boxed().toList();
+            List<Integer> ports =
+                    new ArrayList<>(FreePorts.take((isRelayed ? 4 : 3) * count + chosen.size()));
+            ports.removeAll(chosen);
             peerPorts = ports.subList(0, count);
-            pgPorts = ports.subList(count, 2 * count);
+            pgPorts = chosen.isEmpty() ? ports.subList(count, 2 * count) : chosen;
             httpPorts = ports.subList(2 * count, 3 * count);
             advertisedPorts = isRelayed ? ports.subList(3 * count, 4 * count) : peerPorts;
             relays = isRelayed ? new PeerRelays(advertisedPorts, peerPorts) : null;

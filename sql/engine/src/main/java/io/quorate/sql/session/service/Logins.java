@@ -68,6 +68,13 @@ public final class Logins {
             return requiredVerifier(user);
         }
         // This client can log in as the superuser and list the roles, so there is nothing to hide.
+        if (role == null) {
+            throw refused("role \"" + user + "\" does not exist")
+                    .withHint(
+                            "Connect as the superuser \""
+                                    + RoleDirectory.superuser(roles()).name()
+                                    + "\".");
+        }
         if (loginRole(user).oid() != RoleDirectory.SUPERUSER) {
             throw refused("role \"" + user + "\" has no password, so it cannot log in")
                     .withHint("Give it one with ALTER ROLE … PASSWORD.");

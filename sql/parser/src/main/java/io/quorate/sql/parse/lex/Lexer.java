@@ -39,7 +39,7 @@ public final class Lexer implements LexicalErrors {
     }
 
     /// @param hasEscapes whether a backslash is an escape in ordinary literals too
-    Lexer(String source, boolean hasEscapes) {
+    public Lexer(String source, boolean hasEscapes) {
         this.hasEscapes = hasEscapes;
         this.source = source;
         this.length = source.length();
@@ -77,8 +77,13 @@ public final class Lexer implements LexicalErrors {
     }
 
     /// Returns the index at which the last token began, also if that token was broken.
-    int tokenStart() {
+    public int tokenStart() {
         return tokenStart;
+    }
+
+    /// Makes the next token begin at or after this index.
+    public void skipTo(int index) {
+        at = index;
     }
 
     /// A syntax error that quotes the source from `start` to `end`.

@@ -107,7 +107,8 @@ final class SupervisedClusterTest {
                         100,
                         false,
                         3,
-                        false);
+                        false,
+                        0);
         StringWriter report = new StringWriter();
         BankDemo bank = new BankDemo(config, null, new PrintWriter(report));
         CompletableFuture<Boolean> balances =

@@ -417,6 +417,21 @@ final class MigrateCommandTest {
                 .isEqualTo(Sql.longs(from, unvalidated));
     }
 
+    @Test
+    void aDatabaseOf15KeepsItsVersionInAClusterOf18(@TempDir Path older)
+            throws IOException, SQLException {
+        source.close();
+        source = new SourceServer(older, 15);
+        String target = nodes.urls().getFirst();
+        Sql.execute(target, "ALTER DATABASE template0 POSTGRES_VERSION 18");
+        Sql.execute(source.url("postgres"), "CREATE DATABASE " + QUOTED);
+        migrate(0, "start", "--as=older");
+        String versions =
+                "SELECT current_setting(name)::int FROM unnest('{server_version_num,postgres_values}'::text[]) name";
+        assertThat(Sql.longs(target.replace("/quorate?", "/older?"), versions))
+                .containsExactly(150_000L, 15L);
+    }
+
     private String migrate(int status, String... arguments) throws IOException {
         String output =
                 Subprocess.run(status, source.migrate("postgres", DATABASE, nodes, arguments));
