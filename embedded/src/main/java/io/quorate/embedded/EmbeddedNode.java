@@ -7,6 +7,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Turns;
 import io.quorate.pgwire.CommitFaults;
 import io.quorate.server.internal.fault.FaultInjector;
+import io.quorate.server.node.ClusterPostgresVersion;
 import io.quorate.server.node.NodeFaults;
 import io.quorate.server.node.QuorateNode;
 import io.quorate.server.node.SharedHeap;
@@ -119,7 +120,7 @@ final class EmbeddedNode {
                             shared.ids(),
                             NodeFaults.NONE,
                             shared.heap(),
-                            shared.heap().budget().connectionsMax(),
+                            null,
                             shared.storage());
             node.listen(new InetSocketAddress(InetAddress.ofLiteral(HOST), port));
             node.injectFaults(shared.commits());
@@ -163,6 +164,10 @@ final class EmbeddedNode {
 
     void resume() {
         requireRun().threads().resume();
+    }
+
+    ClusterPostgresVersion postgresVersion() {
+        return requireRun().node().postgresVersion();
     }
 
     /// Breaks its clients' connections.

@@ -2,6 +2,7 @@ package io.quorate.embedded;
 
 import io.quorate.common.env.Tasks;
 import io.quorate.common.env.usage.ThreadTimes;
+import io.quorate.common.error.InternalErrors;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -26,7 +27,7 @@ final class NodeThreads implements Tasks {
     private volatile boolean isStartAborted;
 
     /// Unwinds a thread that outlives its node.
-    private static final class Ended extends Error {
+    private static final class Ended extends Error implements InternalErrors.NodeStop {
         Ended() {
             super("the node has stopped", null, false, false);
         }

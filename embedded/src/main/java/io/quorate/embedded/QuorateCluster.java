@@ -4,10 +4,12 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Turns;
 import io.quorate.region.SplitConfig;
 import io.quorate.server.internal.fault.FaultInjector;
+import io.quorate.server.node.ClusterPostgresVersion;
 import io.quorate.server.node.SharedHeap;
 import io.quorate.server.node.StorageConfig;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -66,16 +68,29 @@ public final class QuorateCluster implements AutoCloseable {
 
     /// @param directory where the data is kept across runs; null for a temporary one that [#close] deletes
     /// @param regionBytes the size at which a region splits
-    public record Options(@Nullable Path directory, long regionBytes) {
+    /// @param postgresVersion the version of PostgreSQL, 15 or 18, that all databases of a new cluster have
+    public record Options(@Nullable Path directory, long regionBytes, int postgresVersion) {
         public static final Options DEFAULT =
                 new Options(null, SplitConfig.STANDARD.regionBytesMax());
 
+        public Options {
+            ClusterPostgresVersion.check(postgresVersion);
+        }
+
+        public Options(@Nullable Path directory, long regionBytes) {
+            this(directory, regionBytes, ClusterPostgresVersion.DEFAULT);
+        }
+
+        public Options withPostgresVersion(int major) {
+            return new Options(directory, regionBytes, major);
+        }
+
         public Options withDirectory(Path kept) {
-            return new Options(kept, regionBytes);
+            return new Options(kept, regionBytes, postgresVersion);
         }
 
         public Options withRegionBytes(long bytes) {
-            return new Options(directory, bytes);
+            return new Options(directory, bytes, postgresVersion);
         }
     }
 
@@ -92,7 +107,22 @@ public final class QuorateCluster implements AutoCloseable {
     static QuorateCluster start(Options options, EmbeddedNode.Transport transport) {
         QuorateCluster cluster = new QuorateCluster(options, transport);
         try {
+            boolean isNew =
+                    cluster.nodes.stream()
+                            .noneMatch(node ->
+                                    Files.exists(cluster.directory.resolve(node.id().toString())));
             cluster.recover();
+            if (options.postgresVersion() != ClusterPostgresVersion.DEFAULT) {
+                if (isNew) {
+                    cluster.nodes
+                            .getFirst()
+                            .postgresVersion()
+                            .initialize(options.postgresVersion());
+                }
+                // Each node reads the newest catalog for this, before its first client comes.
+                cluster.nodes.forEach(
+                        node -> node.postgresVersion().require(options.postgresVersion()));
+            }
         } catch (RuntimeException | Error failure) {
             cluster.stop();
             throw failure;

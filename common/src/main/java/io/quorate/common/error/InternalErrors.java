@@ -10,6 +10,9 @@ import org.slf4j.LoggerFactory;
 public final class InternalErrors {
     private static final Logger log = LoggerFactory.getLogger(InternalErrors.class);
 
+    /// Marks an error that unwinds the threads of a stopped node, in a process that goes on.
+    public interface NodeStop {}
+
     private InternalErrors() {}
 
     /// The error that a statement ends with. Anything unexpected is logged and becomes XX000, so a failure that
@@ -18,6 +21,8 @@ public final class InternalErrors {
         rethrowIfFatal(failure);
         return switch (failure) {
             case QuorateException expected -> expected;
+            case NodeStop _ ->
+                    new QuorateException(ErrorCode.ADMIN_SHUTDOWN, "the node has stopped");
             case StackOverflowError _ -> {
                 log.warn("a statement is nested too deeply", failure);
                 yield new QuorateException(
@@ -36,6 +41,7 @@ public final class InternalErrors {
     public static String sqlStateOf(Throwable failure) {
         return switch (failure) {
             case QuorateException expected -> expected.sqlState();
+            case NodeStop _ -> ErrorCode.ADMIN_SHUTDOWN.sqlState();
             case StackOverflowError _ -> ErrorCode.STATEMENT_TOO_COMPLEX.sqlState();
             default -> ErrorCode.INTERNAL_ERROR.sqlState();
         };

@@ -12,7 +12,8 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 /// constructors, tests and lifecycle methods.
 ///
 /// All test classes of a run share one cluster, and never run in parallel. Each test gets an empty database, unless a
-/// `@BeforeAll` method has asked for one: then the tests of that class share it. Faults are undone after each test.
+/// `@BeforeAll` method has asked for one: then the tests of that class share it. They also share the
+/// database of a [QuorateUrl] field. Faults are undone after each test.
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 @Inherited
