@@ -39,6 +39,8 @@ final class WholeCatalogTest {
                             "pg_stats.histogram_bounds",
                             "pg_stats.most_common_elems",
                             "pg_stats.most_common_vals",
+                            "pg_stats.range_bounds_histogram",
+                            "pg_stats.range_length_histogram",
                             "pg_stats_ext_exprs.histogram_bounds",
                             "pg_stats_ext_exprs.most_common_elems",
                             "pg_stats_ext_exprs.most_common_vals"),
@@ -96,7 +98,7 @@ final class WholeCatalogTest {
             for (String query : List.of(COLUMNS, READERS)) {
                 assertThat(Statements.answer(session, query).stream().sorted().toList())
                         .hasSizeGreaterThan(200)
-                        .isEqualTo(
+                        .containsExactlyElementsOf(
                                 postgres.transcribe(query).stream()
                                         .map(WholeCatalogTest::withSubstitute)
                                         .sorted()
