@@ -570,6 +570,7 @@ public final class SnapshotReader {
     /// @param isLarge whether this is part of a large scan, which the regions' scan replicas serve
     public Run run(KeyRange range, ByteSlice program, int keysMax, boolean isLarge) {
         Check.that(keysMax > 0, "a run looks at one key at least");
+        boolean isSpread = isLarge || !calls.env().allows(Shortcut.LEADER_SCAN);
         Waiting waiting = new Waiting();
         while (true) {
             RegionDescriptor region = calls.firstRegion(range, false);
@@ -588,7 +589,7 @@ public final class SnapshotReader {
                                             program,
                                             metLocks.committed()),
                             true,
-                            isLarge || !calls.env().allows(Shortcut.LEADER_SCAN),
+                            isSpread && !waiting.needsLeader,
                             waiting);
             if (made != null) {
                 KeyRange rest = rest(range, part, made.resumeAt(), false);
@@ -769,7 +770,7 @@ public final class SnapshotReader {
             return;
         }
         switch (resolver.resolveForRead(met, read, mayLearn.test(met.start()))) {
-            case Resolution.Cleared() -> {}
+            case Resolution.Cleared() -> waiting.noteCleared(met);
             case Resolution.PassOver() -> passOver(met.start());
             case Resolution.ReadThrough(Timestamp commit) ->
                     learn(new CommittedTxn(met.start(), commit));
@@ -822,6 +823,16 @@ public final class SnapshotReader {
         private final Backoff backoff =
                 new Backoff(calls.env(), BACKOFF_FIRST_NANOS, BACKOFF_MAX_NANOS);
         private final long began = calls.env().clock().nanos();
+        private @Nullable LockInfo lastCleared;
+
+        /// Whether the same lock had to be cleared twice. A follower reads a closed timestamp without
+        /// catching up, so it would report that lock for as long as it lags.
+        private boolean needsLeader;
+
+        void noteCleared(LockInfo met) {
+            needsLeader |= met.equals(lastCleared);
+            lastCleared = met;
+        }
 
         void pause() {
             backoff.pause();

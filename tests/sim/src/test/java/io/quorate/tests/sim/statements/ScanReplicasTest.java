@@ -2,17 +2,33 @@ package io.quorate.tests.sim.statements;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.env.Shortcut;
+import io.quorate.raftstore.wire.RaftBatch;
 import io.quorate.region.RegionStoreOptions;
+import io.quorate.region.api.CommitProtocol;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.LockKind;
+import io.quorate.region.api.Mutation;
+import io.quorate.region.api.RegionClient.SendResult;
+import io.quorate.region.api.RegionHeader;
+import io.quorate.region.api.RegionLocation;
+import io.quorate.region.api.RegionRequest;
 import io.quorate.testing.LongTier;
+import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.schema.Scenario;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.internal.Transaction;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -188,6 +204,95 @@ final class ScanReplicasTest {
                 yield cluster.machine(3)::resumeDisk;
             }
         };
+    }
+
+    /// The snapshot is closed on node 3, which therefore reads without catching up. The locks belong
+    /// to more transactions than a reader can read through.
+    @Test
+    void aScanPassesLocksThatOnlyALaggingFollowerStillHas() {
+        // An older snapshot keeps the garbage collector from resolving the locks.
+        createTable(REGIONS * 100)
+                .run("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT v FROM t WHERE id = 99");
+        cluster.world.decline(Shortcut.LEADER_SCAN);
+        Cluster.Node node = cluster.cluster().node(new NodeId(2));
+        NodeId lagging = new NodeId(3);
+        cluster.world.run(
+                node.env(),
+                () -> {
+                    List<ByteSlice> keys = keysOfRegionReadBy(node, lagging, 100);
+                    for (int i = 0; i < 40; i += 2) {
+                        deleteLeavingLock(node, keys.get(i), keys.get(i + 1));
+                    }
+                });
+        Scenario.Connection reader = cluster.connect(2);
+        reader.run("SET statement_forwarding = off; BEGIN ISOLATION LEVEL REPEATABLE READ");
+        reader.run("SELECT v FROM t WHERE id = 99");
+        cluster.world.runFor(Duration.ofSeconds(3));
+        cluster.world
+                .network()
+                .filterMessages((_, to, message) ->
+                        to.equals(lagging) && message instanceof RaftBatch ? null : message);
+
+        assertThat(cluster.within(PROMPTLY, reader.start(SUM))).isEqualTo("560");
+        assertThat(cluster.metric(3, FOLLOWER_READS)).isBetween(20L, 100L);
+    }
+
+    /// Returns the keys of a region that has this scan replica and this many rows.
+    private static List<ByteSlice> keysOfRegionReadBy(Cluster.Node node, NodeId replica, int rows) {
+        Transaction reader = node.transactions().readAt(node.tso().oracle().next());
+        for (RegionLocation location : node.router().askLeadersOf(KeyRange.ALL)) {
+            List<ByteSlice> keys = new ArrayList<>();
+            try (Transaction.RowCursor cursor =
+                    reader.statement().scan(location.region().range(), false, 0)) {
+                for (var row = cursor.next(); row != null; row = cursor.next()) {
+                    keys.add(row.key());
+                }
+            }
+            if (keys.size() == rows && replica.equals(node.router().scanReplicaOf(location))) {
+                return keys;
+            }
+        }
+        throw new AssertionError(replica + " reads no region of the table");
+    }
+
+    /// Deletes two rows of one region, as a coordinator does that dies once its primary is committed.
+    private static void deleteLeavingLock(Cluster.Node node, ByteSlice primary, ByteSlice other) {
+        Timestamp start = node.tso().oracle().next();
+        List<Mutation> deletes =
+                Stream.of(primary, other)
+                        .map(key ->
+                                new Mutation(
+                                        LockKind.DELETE, key, ByteSlice.EMPTY, false, false, start))
+                        .toList();
+        send(
+                node,
+                primary,
+                header ->
+                        new RegionRequest.Prewrite(
+                                header,
+                                deletes,
+                                primary,
+                                start,
+                                Timestamp.ZERO,
+                                3_000,
+                                false,
+                                Timestamp.MAX,
+                                CommitProtocol.TWO_PHASE,
+                                List.of(),
+                                0));
+        Timestamp commit = node.tso().oracle().next();
+        send(
+                node,
+                primary,
+                header -> new RegionRequest.Commit(header, List.of(primary), start, commit));
+    }
+
+    private static void send(
+            Cluster.Node node, ByteSlice key, Function<RegionHeader, RegionRequest> request) {
+        assertThat(node.router().send(key, PROMPTLY.toNanos(), request))
+                .isInstanceOfSatisfying(
+                        SendResult.Answered.class,
+                        sent -> assertThat(sent.answer().error()).isNull());
     }
 
     @Test
