@@ -18,6 +18,7 @@ import java.io.PrintWriter;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -80,11 +81,11 @@ final class Preparation {
             throws IOException, SQLException {
         Disk disk = new MachineDisk(data);
         boolean hasContent = !isInitial(database) || !scriptPaths.isEmpty();
-        boolean isUnfinished = disk.exists(PREPARING) || disk.exists(PREPARED);
+        boolean isUnfinished = isLeftOver(data, PREPARING) || isLeftOver(data, PREPARED);
         if (!hasContent && postgresVersion == null && !isUnfinished) {
             return;
         }
-        boolean isNew = !holdsNodes(disk) && !(disk.exists(PREPARED) && disk.exists(LOCK));
+        boolean isNew = !holdsNodes(disk) && !isLeftOver(data, PREPARED);
         if (!isNew && hasContent) {
             err.println(
                     "quorate: "
@@ -95,12 +96,17 @@ final class Preparation {
         List<Script> scripts = isNew ? scripts() : List.of();
         boolean isWanted =
                 isNew && (postgresVersion != null || !scripts.isEmpty() || !isInitial(database));
-        if (!isWanted && !(isUnfinished && disk.exists(LOCK))) {
+        if (!isWanted && !isUnfinished) {
             return;
         }
-        if (isUnfinished && !disk.exists(LOCK)) {
-            throw new IllegalStateException(
-                    data + " holds other files named preparing or prepared; choose another --data");
+        for (String name : List.of(PREPARING, PREPARED)) {
+            if (disk.exists(name) && !isLeftOver(data, name)) {
+                throw new IllegalStateException(
+                        data
+                                + " holds other files named "
+                                + name
+                                + "; move them, or choose another --data");
+            }
         }
         PrivateFiles.createDirectory(data);
         try (Closeable _ = disk.lock(LOCK)) {
@@ -223,6 +229,18 @@ final class Preparation {
 
     private static boolean isInitial(String database) {
         return List.of(ConnectionUrl.DEFAULT_NAME, "postgres", "template1").contains(database);
+    }
+
+    /// Whether a preparation has left this subdirectory, which then holds nothing but nodes.
+    private static boolean isLeftOver(Path data, String name) throws IOException {
+        Path directory = data.resolve(name);
+        if (!Files.exists(data.resolve(LOCK))
+                || !Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
+            return false;
+        }
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.allMatch(entry -> String.valueOf(entry.getFileName()).matches("n\\d+"));
+        }
     }
 
     private static boolean holdsNodes(Disk disk) throws IOException {

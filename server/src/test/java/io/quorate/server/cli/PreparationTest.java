@@ -99,6 +99,20 @@ final class PreparationTest {
         assertThat(foreign).exists();
     }
 
+    @Test
+    void otherFilesStayAlsoAfterAPreparation() throws IOException, SQLException {
+        Files.createFile(Files.createDirectory(data).resolve("preparation.lock"));
+        Path draft =
+                Files.createFile(Files.createDirectory(data.resolve("preparing")).resolve("a"));
+        Path done = Files.createFile(Files.createDirectory(data.resolve("prepared")).resolve("b"));
+
+        prepare();
+        assertThat(draft).exists();
+        assertThat(done).exists();
+        assertThatThrownBy(() -> prepare("--database=shop"))
+                .hasMessageContaining("holds other files");
+    }
+
     private Preparation prepare(String... options) throws IOException, SQLException {
         Preparation preparation = parse(options);
         preparation.check();

@@ -180,6 +180,8 @@ public final class Shell implements AutoCloseable {
     }
 
     private boolean run(Script script) {
+        // As in psql, `\q` ends only its own script.
+        hasQuit = false;
         ScriptSplitter splitter = new ScriptSplitter(script.text());
         for (Part part; !hasQuit && (part = splitter.next(session.hasEscapes())) != null; ) {
             try {

@@ -123,6 +123,12 @@ final class SqlCommandTest {
     }
 
     @Test
+    void quitEndsOnlyItsOwnScript() {
+        assertThat(run("\\q\nSELECT 1 / 0;", "-f", "-", "-c", "COPY (SELECT 2) TO STDOUT"))
+                .isEqualTo(new Outcome(0, "2\n", ""));
+    }
+
+    @Test
     void theFirstErrorEndsTheInputAndNamesItsPlace() {
         assertThat(run("\n\nSELECT 1,\n  nope; SELECT 2;"))
                 .isEqualTo(
