@@ -12,6 +12,7 @@ import io.quorate.sql.parse.Parser;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -63,5 +64,37 @@ class StoredTextTest {
                 .extracting(OutputColumn::type)
                 .containsExactly(SqlType.BOOL);
         assertThatThrownBy(() -> database.bind(sql)).hasMessageContaining("aclitem");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SELECT item FROM %s ORDER BY item LIMIT 1",
+                "SELECT item FROM %s ORDER BY ARRAY[item] LIMIT 1",
+                "SELECT item FROM %s ORDER BY item COLLATE \"C\" LIMIT 1",
+                "SELECT item FROM %1$s UNION SELECT item FROM %1$s ORDER BY 1 LIMIT 1",
+                "SELECT (array_agg(item ORDER BY item))[1] AS item FROM %s",
+                "SELECT DISTINCT first_value(item) OVER (ORDER BY item) AS item FROM %s",
+                "SELECT min(item) AS item FROM %s"
+            })
+    void onlyStoredTextSortsPrivileges(String query) {
+        TestDatabase database = new TestDatabase();
+        String sql = query.formatted("unnest('{b=r/a,=w/a,a=r/a}'::aclitem[]) item");
+
+        assertThat(database.run(sql, database::bindStored)).isEqualTo("item\n=w/a");
+        assertThat(database.run(sql)).startsWith("ERROR").contains("aclitem");
+    }
+
+    /// Earlier releases stored the `'{}'` of `coalesce(relacl, '{}')` as a `text[]`.
+    @Test
+    void onlyStoredTextPassesTextToAclexplode() {
+        TestDatabase database = new TestDatabase();
+        String sql = "SELECT is_grantable FROM aclexplode(coalesce(%s, '{}'::text[]))";
+
+        assertThat(database.bindStored(sql.formatted("ARRAY['=r/a'::aclitem]")).columns())
+                .extracting(OutputColumn::type)
+                .containsExactly(SqlType.BOOL);
+        assertThatThrownBy(() -> database.bind(sql.formatted("NULL")))
+                .hasMessageContaining("aclexplode(text[]) does not exist");
     }
 }

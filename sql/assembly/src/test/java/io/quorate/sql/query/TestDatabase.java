@@ -49,6 +49,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// One session over one transaction, answering in text.
@@ -112,8 +113,12 @@ final class TestDatabase {
     /// The names of the columns and the rows, the number of rows changed, or the error. Rows of a query
     /// without ORDER BY are sorted by their text.
     String run(String sql) {
+        return run(sql, this::bind);
+    }
+
+    String run(String sql, Function<String, BoundStatement> binder) {
         try {
-            return answer(sql);
+            return answer(sql, binder);
         } catch (QuorateException error) {
             transaction.restartStatement();
             return "ERROR "
@@ -124,9 +129,9 @@ final class TestDatabase {
         }
     }
 
-    private String answer(String sql) {
+    private String answer(String sql, Function<String, BoundStatement> binder) {
         transaction.beginStatement();
-        BoundStatement bound = bind(sql);
+        BoundStatement bound = binder.apply(sql);
         PhysicalPlan plan = planner.plan(bound);
         List<String> lines = new ArrayList<>();
         try (Execution execution = new CompiledPlan(plan).start(context())) {

@@ -521,7 +521,7 @@ final class CallBinder implements Subexpressions, OperatorBinder.RoutineCaller, 
                                 + " argument list",
                         item.position());
             }
-            Sorting.requireOrder(key.type(), item.expression().position());
+            Sorting.requireOrder(key.type(), coercer, item.expression().position());
             order.add(
                     new AggregateCall.Order(
                             key, Sorting.isDescending(item), Sorting.isNullsFirst(item)));

@@ -435,7 +435,8 @@ public final class QueryBinder {
                                 "Only result column names can be used, not expressions or"
                                         + " functions.");
             }
-            Sorting.requireOrder(body.columns().get(slot).type(), item.expression().position());
+            Sorting.requireOrder(
+                    body.columns().get(slot).type(), coercer, item.expression().position());
             sort.add(
                     new SortKey(
                             slot,

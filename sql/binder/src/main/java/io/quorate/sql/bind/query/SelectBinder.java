@@ -385,7 +385,7 @@ final class SelectBinder {
                         "for SELECT DISTINCT, ORDER BY expressions must appear in select list",
                         item.expression().position());
             }
-            Sorting.requireOrder(key.type(), item.expression().position());
+            Sorting.requireOrder(key.type(), coercer, item.expression().position());
             keys.add(
                     new SortKey(
                             slotOf(key, expressions),

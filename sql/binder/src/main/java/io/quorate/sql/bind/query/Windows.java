@@ -83,7 +83,7 @@ final class Windows {
             int position = item.expression().position();
             Expr key = coercer.settled(inside.bind(item.expression()), position);
             Selection.refuseSets(List.of(List.of(key)), "window definitions", position);
-            Sorting.requireOrder(key.type(), position);
+            Sorting.requireOrder(key.type(), coercer, position);
             Binding binding = expressions.binding();
             order.add(
                     new AggregateCall.Order(

@@ -87,6 +87,11 @@ public final class Coercer {
             return toOrNull(expr, type, CastContext.ASSIGNMENT, position);
         }
         SqlType source = expr.type();
+        if (context == CastContext.IMPLICIT
+                && source.sameTypeAs(SqlType.TEXT_ARRAY)
+                && isStoredPrivilege(type)) {
+            return toOrNull(expr, type, CastContext.EXPLICIT, position);
+        }
         Coercion toParent = ParentRows.find(source, type, binding.context().schema());
         if (toParent != null) {
             return new Expr.Cast(expr, type, toParent, context == CastContext.EXPLICIT);
@@ -335,7 +340,11 @@ public final class Coercer {
         try {
             return Errors.at(position, () -> resolution.apply(arguments));
         } catch (QuorateException error) {
-            List<SqlType> anonymous = arguments.stream().map(this::asInOlderReleases).toList();
+            // Older releases stored `aclexplode(text[])`.
+            List<SqlType> anonymous =
+                    binding.readsStoredQuery() && arguments.equals(List.of(SqlType.TEXT_ARRAY))
+                            ? List.of(Objects.requireNonNull(SqlType.arrayOf(SqlType.ACLITEM)))
+                            : arguments.stream().map(this::asInOlderReleases).toList();
             if (error.code() != ErrorCode.UNDEFINED_FUNCTION || anonymous.equals(arguments)) {
                 throw error;
             }
@@ -362,7 +371,7 @@ public final class Coercer {
                 : SqlType.RECORD;
     }
 
-    private boolean isStoredPrivilege(SqlType type) {
+    boolean isStoredPrivilege(SqlType type) {
         return AclItem.isTypeOrArray(type) && binding.readsStoredQuery();
     }
 

@@ -48,7 +48,7 @@ public final class OrderedSets {
                     coercer.commonType(
                                     List.of(key.type(), arguments.get(i).type()), CLAUSE, position)
                             .withTypmod(-1);
-            Sorting.requireOrder(type, call.withinGroup().get(i).position());
+            Sorting.requireOrder(type, coercer, call.withinGroup().get(i).position());
             paired.set(i, coercer.toCommon(arguments.get(i), type, CLAUSE, position));
             paired.set(columns + i, coercer.toCommon(key, type, CLAUSE, position));
         }

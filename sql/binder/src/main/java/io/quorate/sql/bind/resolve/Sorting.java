@@ -11,9 +11,10 @@ import io.quorate.sql.type.value.Datums;
 public final class Sorting {
     private Sorting() {}
 
-    /// 42883 for a key by whose values nothing can be sorted.
-    public static void requireOrder(SqlType type, int position) {
-        if (!Datums.isComparable(type)) {
+    /// 42883 for a key by whose values nothing can be sorted. A stored query may sort privileges,
+    /// which were text in older releases.
+    public static void requireOrder(SqlType type, Coercer coercer, int position) {
+        if (!Datums.isComparable(type) && !coercer.isStoredPrivilege(type)) {
             throw Errors.error(
                             ErrorCode.UNDEFINED_FUNCTION,
                             "could not identify an ordering operator for type " + type.format(),
