@@ -24,7 +24,7 @@ class ObjectFormatTest {
         "ROLE, 3452225386",
         "SCHEMA, 4082985100",
         "TYPE, 701008660",
-        "TABLE, 4227152287",
+        "TABLE, 3144275555",
         "SEQUENCE, 2512893797",
         "VIEW, 1477479506",
         "ROUTINE, 2374493605",
