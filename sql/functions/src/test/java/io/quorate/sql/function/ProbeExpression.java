@@ -8,6 +8,7 @@ import io.quorate.sql.type.Coercion;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeNames;
 import io.quorate.sql.type.cast.Casts;
+import io.quorate.sql.type.cast.TypeRules;
 import io.quorate.sql.type.numeric.Numeric;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -29,6 +30,9 @@ final class ProbeExpression {
     private static final Pattern NUMBER = Pattern.compile("\\d+(\\.\\d*)?");
     private static final Pattern NAME = Pattern.compile("[a-z_0-9.]+");
     private static final Pattern OPERATOR = Pattern.compile("[-+*/<>=~!@#%^&|`?]+");
+
+    /// The probes were recorded in a database without extensions, whose operators have higher oids.
+    private static final int BUILT_IN_OIDS_END = 10_000;
 
     private final String text;
     private final Functions functions;
@@ -85,7 +89,12 @@ final class ProbeExpression {
         ResolvedOperator operator =
                 functions
                         .operators()
-                        .resolve(symbol, left == null ? null : left.type(), right.type());
+                        .resolve(
+                                symbol,
+                                left == null ? null : left.type(),
+                                right.type(),
+                                oid -> oid < BUILT_IN_OIDS_END,
+                                TypeRules.BUILT_IN);
         List<Value> operands = left == null ? List.of(right) : List.of(left, right);
         return apply(
                 operator.implementation(),
