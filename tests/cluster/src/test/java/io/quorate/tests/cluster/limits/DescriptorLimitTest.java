@@ -70,7 +70,7 @@ final class DescriptorLimitTest {
                         .redirectOutput(log.toFile())
                         .start();
         Await.until("it runs", () -> said().contains("Ctrl-C") || !process.isAlive());
-        ports = portsAfter("(?:postgresql://|,)");
+        ports = portsAfter("(?:postgresql://|,)").stream().distinct().toList();
         httpPorts = portsAfter("http://");
         assertThat(ports).as(this::said).hasSize(3);
     }
