@@ -153,7 +153,7 @@ public final class Connections {
                 "no node answers at %s; run `quorate start`, or give a running node's address with --url"
                         .formatted(String.join(", ", optionsOf(url).addresses())),
                 failure.getSQLState(),
-                failure);
+                failure.getCause());
     }
 
     private static List<String> urlOfEachServer(Properties properties) {
