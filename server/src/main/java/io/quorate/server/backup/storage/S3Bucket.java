@@ -5,11 +5,13 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
@@ -50,7 +52,9 @@ import software.amazon.awssdk.utils.Md5Utils;
 /// The client contacts only the given endpoint: it reads no profile, and asks no metadata service for a region.
 /// Its credentials come from the [S3Identity] alone.
 final class S3Bucket implements AutoCloseable {
-    private static final int ATTEMPTS_MAX = 8;
+    /// The SDK's own second attempt corrects a skewed clock. [S3Retries] waits out an outage.
+    private static final int ATTEMPTS_MAX = 2;
+
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
 
@@ -61,10 +65,20 @@ final class S3Bucket implements AutoCloseable {
     private final S3Identity credentials;
     private final int pageKeys;
     private final S3Client client;
+    private final S3Retries retries;
     private volatile boolean lacksBatchDelete;
 
     /// @param pageKeys the most keys that one request lists or deletes
     S3Bucket(S3Address address, S3Identity credentials, int pageKeys) {
+        this(
+                address,
+                credentials,
+                pageKeys,
+                new S3Retries(System::nanoTime, LockSupport::parkNanos));
+    }
+
+    S3Bucket(S3Address address, S3Identity credentials, int pageKeys, S3Retries retries) {
+        this.retries = retries;
         this.address = address;
         this.credentials = credentials;
         this.pageKeys = pageKeys;
@@ -235,29 +249,47 @@ final class S3Bucket implements AutoCloseable {
 
     /// False if the server has no DeleteObjects.
     private boolean deleteTogether(List<String> keys) throws IOException {
+        List<String> left = new ArrayList<>(keys.stream().map(this::keyOf).toList());
+        return call("delete", keys.getFirst(), () -> deleteOnce(left));
+    }
+
+    /// Sends one DeleteObjects, and leaves the keys that it did not delete in the list. Throws the
+    /// error of such a key, a permanent one if there is any.
+    private boolean deleteOnce(List<String> left) {
         List<ObjectIdentifier> objects =
-                keys.stream()
-                        .map(key -> ObjectIdentifier.builder().key(keyOf(key)).build())
-                        .toList();
+                left.stream().map(key -> ObjectIdentifier.builder().key(key).build()).toList();
         DeleteObjectsRequest request =
                 DeleteObjectsRequest.builder()
                         .bucket(address.bucket())
                         .delete(delete -> delete.objects(objects).quiet(true))
                         .build();
-        Optional<List<S3Error>> errors =
-                call(
-                        "delete",
-                        keys.getFirst(),
-                        () -> ifImplemented(() -> client.deleteObjects(request).errors()));
-        for (S3Error error : errors.orElse(List.of())) {
-            if (!"NoSuchKey".equals(error.code())) {
-                throw failure(
-                        "delete",
-                        "s3://" + address.bucket() + "/" + error.key(),
-                        error.code() + ": " + error.message());
-            }
+        Optional<List<S3Error>> answer =
+                ifImplemented(() -> client.deleteObjects(request).errors());
+        List<S3Error> errors =
+                answer.orElse(List.of()).stream()
+                        .filter(error -> !"NoSuchKey".equals(error.code()))
+                        .toList();
+        if (errors.isEmpty()) {
+            return answer.isPresent();
         }
-        return errors.isPresent();
+        // A server may spell a key differently in its answer. All are then sent again.
+        List<String> failed = errors.stream().map(S3Error::key).toList();
+        if (left.containsAll(failed)) {
+            left.retainAll(failed);
+        }
+        S3Error worst =
+                errors.stream()
+                        .filter(error -> !S3Retries.isTransient(String.valueOf(error.code())))
+                        .findFirst()
+                        .orElse(errors.getFirst());
+        throw S3Exception.builder()
+                .statusCode(HttpURLConnection.HTTP_OK)
+                .awsErrorDetails(
+                        AwsErrorDetails.builder()
+                                .errorCode(worst.code())
+                                .errorMessage(worst.key() + ": " + worst.message())
+                                .build())
+                .build();
     }
 
     private static <T> Optional<T> ifImplemented(Supplier<T> request) {
@@ -306,7 +338,7 @@ final class S3Bucket implements AutoCloseable {
     @SuppressWarnings("UnusedException") // A logged cause would show the unredacted message.
     private <T> T call(String verb, String key, Supplier<T> request) throws IOException {
         try {
-            return request.get();
+            return retries.call(request);
         } catch (NoSuchKeyException _) {
             throw new NoSuchFileException(address + key);
         } catch (S3Exception refused) {
