@@ -43,8 +43,16 @@ final class BackupDirectory {
         }
     }
 
-    /// Begins the folder of a new backup.
+    /// Begins the folder of a new backup. In a directory, the caller's lock proves that unfinished
+    /// backups are dead, so their space is freed first.
     BackupFiles create(boolean isFull, long id, RandomSource random) throws IOException {
+        if (!storage.isRemote()) {
+            for (Folder folder : storage.folders()) {
+                if (!folder.isFinished()) {
+                    storage.delete(folder);
+                }
+            }
+        }
         return new BackupFiles(
                 storage,
                 storage.create(isFull, id),

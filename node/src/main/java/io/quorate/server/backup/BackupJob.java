@@ -22,6 +22,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,10 +63,7 @@ public final class BackupJob {
     /// The id of the location's newest backup, whose hold a full backup replaces; 0 if there is none.
     private long newest;
 
-    /// Whether the backup stores checkpoints.
-    private boolean isResumable;
-
-    /// Whether it may have a checkpoint. Another node may then finish it at any time, so its files must stay.
+    /// Whether it may have a checkpoint. Another driver may then finish it at any time, so its files must stay.
     private boolean isShared;
 
     /// @param random becomes the backup's id, which is never 0
@@ -78,22 +76,41 @@ public final class BackupJob {
         runner = new TaskRunner(context, location);
     }
 
-    /// Returns the backup's timestamp. A backup that fails deletes its files if it can.
+    /// Returns the backup's timestamp. If an interrupted backup of this kind has a checkpoint, it is
+    /// finished instead, and an incremental one adds the changes up to now.
     ///
     /// @param keepHistory how long the cluster keeps the versions that the next incremental backup needs
     public Timestamp run(boolean isIncremental, Duration keepHistory) throws IOException {
-        return take(isIncremental, keepHistory).manifest().at();
+        // Reports a wrong address or password before the location is touched.
+        ClusterLink.open(context).close();
+        StoredBackup resumed =
+                new BackupJob(context, location, context.random().nextLong())
+                        .resume(
+                                begun -> begun.isFull() != isIncremental,
+                                Duration.ofMillis(HOLD_MILLIS));
+        return take(isIncremental || resumed != null, keepHistory).manifest().at();
     }
 
-    /// As [#run], with checkpoints if the storage is remote.
-    StoredBackup takeResumable(boolean isIncremental, Duration keepHistory) throws IOException {
-        isResumable = true;
-        return take(isIncremental, keepHistory);
+    /// Finishes the newest backup from its checkpoint. Returns null if there is none that can be continued.
+    @SuppressWarnings("try") // the lock is only held
+    @Nullable StoredBackup resume(Predicate<Manifest> isWanted, Duration keepHistory)
+            throws IOException {
+        try (Closeable lock = storage.lock()) {
+            ExportState.Saved saved = ExportState.find(location);
+            return saved != null && isWanted.test(saved.state().manifest())
+                    ? resume(saved, keepHistory)
+                    : null;
+        } catch (QuorateException failure) {
+            if (!FINAL.contains(failure.code())) {
+                throw failure;
+            }
+            context.output().accept("warning: taking a new backup, since " + failure.message());
+            return null;
+        }
     }
 
-    /// Continues a backup from its checkpoint, under its own id and timestamp.
-    StoredBackup resume(ExportState.Saved saved, Duration keepHistory) throws IOException {
-        isResumable = true;
+    /// Continues a backup under its own id and timestamp.
+    private StoredBackup resume(ExportState.Saved saved, Duration keepHistory) throws IOException {
         isShared = true;
         Manifest begun = saved.state().manifest();
         BackupService.Point parent =
@@ -122,7 +139,7 @@ public final class BackupJob {
     }
 
     @SuppressWarnings("try") // the lock is only held
-    private StoredBackup take(boolean isIncremental, Duration keepHistory) throws IOException {
+    StoredBackup take(boolean isIncremental, Duration keepHistory) throws IOException {
         try (ClusterLink link = ClusterLink.open(context);
                 Closeable lock = storage.lock();
                 runner) {
@@ -151,7 +168,6 @@ public final class BackupJob {
             BackupService.@Nullable Point parent, BackupService service, Duration keepHistory)
             throws IOException {
         long id = random | 1;
-        isResumable &= runner.isDistributed();
         BackupFiles files = directory.create(parent == null, id, context.random());
         return complete(
                 service, files, id, parent, keepHistory, () -> begin(service, files, id, parent));
@@ -305,21 +321,19 @@ public final class BackupJob {
         long savedNanos = renewedNanos;
         while (exporter.advance()) {
             renewIfDue(service, held);
-            if (isResumable && context.clock().nanos() - savedNanos >= CHECKPOINT_NANOS) {
+            if (context.clock().nanos() - savedNanos >= CHECKPOINT_NANOS) {
                 isShared = true;
                 exporter.state().save(files, context.random());
                 savedNanos = context.clock().nanos();
             }
         }
         Manifest manifest = exporter.state().manifest();
-        if (runner.isDistributed()) {
-            directory.requireNotOvertaken(files.folder());
-            new StoredBackup(files, manifest)
-                    .requireFiles(() -> {
-                        runner.keepAlive();
-                        renewIfDue(service, held);
-                    });
-        }
+        directory.requireNotOvertaken(files.folder());
+        new StoredBackup(files, manifest)
+                .requireFiles(() -> {
+                    runner.keepAlive();
+                    renewIfDue(service, held);
+                });
         ByteSlice clocks = service.clockHistory();
         return manifest.with(
                 manifest.blocks(),
@@ -336,12 +350,14 @@ public final class BackupJob {
     private void abandon(BackupService service, BackupFiles partial, long id, Exception failure) {
         runner.fail(failure);
         try {
-            if (!isShared) {
+            boolean isFinal =
+                    runner.isCancelled()
+                            || (failure instanceof QuorateException error
+                                    && FINAL.contains(error.code()));
+            if (!isShared || (isFinal && !storage.isRemote())) {
                 release(service, id);
                 storage.delete(partial.folder());
-            } else if (runner.isCancelled()
-                    || (failure instanceof QuorateException error
-                            && FINAL.contains(error.code()))) {
+            } else if (isFinal) {
                 ExportState.discard(partial);
             }
         } catch (IOException left) {

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /// One turn of a schedule: an incremental backup where that is possible, and a full one where that is due or necessary.
 public final class BackupRotation {
@@ -38,7 +37,8 @@ public final class BackupRotation {
         boolean hasIncrementals = every.compareTo(fullEvery) < 0;
         Duration keepHistory = hasIncrementals ? every.multipliedBy(2) : Duration.ZERO;
         requireOwnLocation();
-        StoredBackup resumed = resume(keepHistory);
+        StoredBackup resumed =
+                new BackupJob(context, location, random.getAsLong()).resume(_ -> true, keepHistory);
         if (resumed != null) {
             taken.accept(taken(resumed));
             if (resumed.manifest().isFull()) {
@@ -75,27 +75,10 @@ public final class BackupRotation {
         }
     }
 
-    /// Finishes the backup that an earlier turn has left; null if there is none that can be continued.
-    private @Nullable StoredBackup resume(Duration keepHistory) throws IOException {
-        ExportState.Saved saved = ExportState.find(location);
-        try {
-            return saved == null
-                    ? null
-                    : new BackupJob(context, location, random.getAsLong())
-                            .resume(saved, keepHistory);
-        } catch (QuorateException failure) {
-            if (!BackupJob.FINAL.contains(failure.code())) {
-                throw failure;
-            }
-            context.output().accept("warning: taking a new backup, since " + failure.message());
-            return null;
-        }
-    }
-
     private Taken take(boolean isIncremental, Duration keepHistory) throws IOException {
         return taken(
                 new BackupJob(context, location, random.getAsLong())
-                        .takeResumable(isIncremental, keepHistory));
+                        .take(isIncremental, keepHistory));
     }
 
     private static Taken taken(StoredBackup backup) {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// How far a backup has come. A scheduled one stores this in its folder as a checkpoint, from which any node can continue.
+/// How far a backup has come. It stores this in its folder as a checkpoint, from which any driver can continue.
 /// It lists only files that are stored and never change, so every checkpoint stays valid.
 ///
 /// @param manifest with the blocks that precede all lanes
@@ -32,7 +32,6 @@ import org.slf4j.LoggerFactory;
 record ExportState(
         Manifest manifest, List<Lane> lanes, int lanesBegun, List<BackupService.Span> spans) {
     private static final Logger log = LoggerFactory.getLogger(ExportState.class);
-    private static final String FILE = "checkpoint";
     private static final Codec<ExportState> CODEC =
             Codecs.versioned(
                     1,
@@ -50,13 +49,13 @@ record ExportState(
         files.storage()
                 .write(
                         files.folder(),
-                        FILE,
+                        BackupStorage.CHECKPOINT,
                         Envelope.seal(files, Codecs.encode(CODEC, this), random));
     }
 
     /// Empties the checkpoint, so that nobody continues the backup.
     static void discard(BackupFiles files) throws IOException {
-        files.storage().write(files.folder(), FILE, ByteSlice.EMPTY);
+        files.storage().write(files.folder(), BackupStorage.CHECKPOINT, ByteSlice.EMPTY);
     }
 
     /// The checkpoint of the newest backup; null if that is finished or overtaken, or has no readable one.
@@ -74,7 +73,9 @@ record ExportState(
         try {
             Envelope envelope =
                     Envelope.open(
-                            storage.read(folder, FILE), location.keys(), storage.pathOf(folder));
+                            storage.read(folder, BackupStorage.CHECKPOINT),
+                            location.keys(),
+                            storage.pathOf(folder));
             return new Saved(
                     new BackupFiles(storage, folder, BackupFormat.INDEXED, envelope.cipher()),
                     Codecs.decode(CODEC, envelope.content()));

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 /// Thread-safe. Neither `toString`, which names the location, nor any error contains a credential.
 public interface BackupStorage extends Closeable {
     String MANIFEST = "manifest";
+    String CHECKPOINT = "checkpoint";
 
     /// The path or URL of a folder, for messages.
     String pathOf(Folder folder);
@@ -43,7 +44,7 @@ public interface BackupStorage extends Closeable {
     /// Begins a folder after the existing ones, into which only the backup with this id writes.
     Folder create(boolean isFull, long id) throws IOException;
 
-    /// Stores a new file of an unfinished folder. A remote storage replaces an existing one atomically.
+    /// Stores a file of an unfinished folder. An existing one is replaced atomically.
     void write(Folder folder, String file, ByteSlice bytes) throws IOException;
 
     /// Stores the manifest and makes the folder durable and finished, atomically. It may be finished after a failure too.

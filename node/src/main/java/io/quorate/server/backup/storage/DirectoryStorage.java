@@ -10,6 +10,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -20,6 +21,9 @@ import java.util.TreeMap;
 
 /// Backups in a directory. A folder is written under a name that ends in `.partial`, and renamed once all of it is durable.
 public final class DirectoryStorage implements BackupStorage {
+    /// Ends the name of a file that is about to replace another.
+    private static final String NEXT = ".next";
+
     private final Path root;
     private final MachineDisk disk;
 
@@ -38,21 +42,10 @@ public final class DirectoryStorage implements BackupStorage {
         return false;
     }
 
-    /// Also creates the directory, and deletes what interrupted backups left.
+    /// Also creates the directory.
     @Override
     public Closeable lock() throws IOException {
-        Closeable lock = disk.lock("LOCK");
-        try {
-            for (Folder folder : folders()) {
-                if (!folder.isFinished()) {
-                    delete(folder);
-                }
-            }
-        } catch (IOException failure) {
-            lock.close();
-            throw failure;
-        }
-        return lock;
+        return disk.lock("LOCK");
     }
 
     @Override
@@ -119,11 +112,20 @@ public final class DirectoryStorage implements BackupStorage {
 
     @Override
     public void write(Folder folder, String file, ByteSlice bytes) throws IOException {
+        Path path = path(folder).resolve(file);
+        if (Files.exists(path)) {
+            Path next = path(folder).resolve(file + NEXT);
+            Files.deleteIfExists(next);
+            writeNew(next, bytes);
+            Files.move(next, path, StandardCopyOption.ATOMIC_MOVE);
+        } else {
+            writeNew(path, bytes);
+        }
+    }
+
+    private static void writeNew(Path path, ByteSlice bytes) throws IOException {
         try (FileChannel channel =
-                FileChannel.open(
-                        path(folder).resolve(file),
-                        StandardOpenOption.CREATE_NEW,
-                        StandardOpenOption.WRITE)) {
+                FileChannel.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             ByteBuffer source = bytes.asByteBuffer();
             while (source.hasRemaining()) {
                 channel.write(source);
@@ -138,6 +140,7 @@ public final class DirectoryStorage implements BackupStorage {
         String finished = partial.substring(0, partial.length() - Folder.PARTIAL.length());
         try {
             write(folder, MANIFEST, manifest);
+            Files.deleteIfExists(path(folder).resolve(CHECKPOINT));
             disk.syncDirectory(partial);
             disk.rename(partial, finished);
         } catch (IOException failure) {

@@ -27,6 +27,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -206,6 +207,57 @@ final class DistributedBackupTest {
                             .isLessThanOrEqualTo(2 * (listedFiles() - written));
                     assertRestored(source);
                 });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anInterruptedCommandResumesAndCatchesUp(boolean isBucket) {
+        Path files = directory.resolve("bucket");
+        with(
+                cluster(0),
+                source -> {
+                    fill(source);
+                    // Only the command has the location, and this test can slow down its calls.
+                    source.bucket =
+                            node ->
+                                    isBucket && node == BackupCluster.COMMAND
+                                            ? location(node)
+                                            : new BackupLocation(new DirectoryStorage(files), keys);
+                    source.beforeCall =
+                            () -> {
+                                source.sleep(Duration.ofSeconds(3));
+                                if (names(files).contains("checkpoint")
+                                        && names(files).size() > 6) {
+                                    throw new QuorateException(ErrorCode.IO_ERROR, "interrupted");
+                                }
+                            };
+                    assertThatThrownBy(() -> source.backup(files, false, HOUR))
+                            .hasMessage("interrupted");
+                    List<String> written =
+                            names(files).stream().filter(DistributedBackupTest::hasRows).toList();
+                    source.beforeCall = () -> {};
+                    source.sql("UPDATE t SET v = 2");
+                    source.sleep(Duration.ofSeconds(5));
+
+                    source.backup(files, false, Duration.ZERO);
+                    assertThat(source.output).anyMatch(line -> line.startsWith("resuming "));
+                    assertThat(source.output)
+                            .filteredOn(line -> line.startsWith("full backup at"))
+                            .hasSize(1);
+                    assertThat(written).isNotEmpty().isSubsetOf(names(files));
+                    source.restorePart(
+                            files, null, new PartialRestore.Selection("quorate", "t", "u", null));
+                    assertThat(source.sql("SELECT count(*), sum(v) FROM u"))
+                            .containsExactly("600 1200");
+                });
+    }
+
+    private static List<String> names(Path location) {
+        try (Stream<Path> all = Files.exists(location) ? Files.walk(location) : Stream.empty()) {
+            return all.map(file -> file.getFileName().toString()).toList();
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
     }
 
     @Test
