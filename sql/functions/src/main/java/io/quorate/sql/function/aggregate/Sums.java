@@ -28,7 +28,7 @@ final class Sums {
             case FLOAT4 -> new OfFloats();
             case FLOAT8 -> new OfDoubles(false);
             case INTERVAL -> new OfIntervals(false);
-            default -> new OfNumerics(false);
+            default -> new NumericSum(false);
         };
     }
 
@@ -38,7 +38,7 @@ final class Sums {
             case INT2, INT4, INT8 -> new OfIntegers(true, SqlType.NUMERIC);
             case FLOAT4, FLOAT8 -> new OfDoubles(true);
             case INTERVAL -> new OfIntervals(true);
-            default -> new OfNumerics(true);
+            default -> new NumericSum(true);
         };
     }
 
@@ -108,46 +108,6 @@ final class Sums {
                 throw FunctionErrors.outOfRange(result);
             }
             return sum.longValue();
-        }
-    }
-
-    private static final class OfNumerics implements PortableAccumulator {
-        private final boolean average;
-        private long count;
-        private Numeric sum = Numeric.ZERO;
-
-        OfNumerics(boolean average) {
-            this.average = average;
-        }
-
-        @Override
-        public void add(@Nullable Object[] arguments) {
-            if (arguments[0] instanceof Numeric value) {
-                count++;
-                sum = sum.add(value);
-            }
-        }
-
-        @Override
-        public void writeState(ByteWriter out) {
-            out.putVarLong(count);
-            Aggregates.writeValue(SqlType.NUMERIC, sum, out);
-        }
-
-        @Override
-        public void mergeState(ByteReader in) {
-            count += in.getVarLong();
-            if (Aggregates.readValue(SqlType.NUMERIC, in) instanceof Numeric more) {
-                sum = sum.add(more);
-            }
-        }
-
-        @Override
-        public @Nullable Object result() {
-            if (count == 0) {
-                return null;
-            }
-            return average ? sum.divide(Numeric.of(count)) : sum;
         }
     }
 
