@@ -2,10 +2,9 @@ package io.quorate.sql.plan;
 
 import io.quorate.common.bytes.ByteSlice;
 import java.lang.foreign.MemorySegment;
-import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import org.apache.datasketches.filters.bloomfilter.BloomFilter;
 import org.apache.datasketches.filters.bloomfilter.BloomFilterBuilder;
+import org.jspecify.annotations.Nullable;
 
 /// Leaves out rows that a join will find no match for: those whose number in a column is not among the keys of
 /// the join's other side. Rows without a match may slip through.
@@ -18,13 +17,33 @@ public record RuntimeFilter(int slot, ByteSlice keys) {
     /// Any number, but the same for all, so that a query is the same again.
     private static final long SEED = 1;
 
-    /// @param count of the keys
-    /// @param keys hands each to whom it is given
-    public static ByteSlice write(int count, Consumer<LongConsumer> keys) {
-        BloomFilter filter =
-                BloomFilterBuilder.createByAccuracy(Math.max(1, count), SLIPPING_SHARE, SEED);
-        keys.accept(filter::update);
-        return ByteSlice.wrap(filter.toByteArray());
+    /// Collects the keys of a filter, in memory that does not grow with their number.
+    public static final class Builder {
+        /// The most distinct keys. A filter of more is too long to be sent with each request.
+        public static final int KEYS_MAX = 1 << 16;
+
+        private final BloomFilter filter;
+
+        /// The keys that the filter did not seem to have yet, which are almost all distinct ones.
+        private int distinct;
+
+        /// @param count an upper bound on the number of distinct keys, or [#KEYS_MAX]
+        public Builder(int count) {
+            filter =
+                    BloomFilterBuilder.createByAccuracy(
+                            Math.clamp(count, 1, KEYS_MAX), SLIPPING_SHARE, SEED);
+        }
+
+        public void add(long key) {
+            if (distinct <= KEYS_MAX && !filter.queryAndUpdate(key)) {
+                distinct++;
+            }
+        }
+
+        /// Returns null if there are too many distinct keys.
+        public @Nullable ByteSlice build() {
+            return distinct <= KEYS_MAX ? ByteSlice.wrap(filter.toByteArray()) : null;
+        }
     }
 
     public BloomFilter read() {

@@ -8,10 +8,12 @@ import io.quorate.sql.exec.runtime.JoinKeys;
 import io.quorate.sql.exec.runtime.Lookahead;
 import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.plan.RuntimeFilter;
 import io.quorate.sql.plan.Scalar;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.vector.Column;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +34,9 @@ public final class HashJoinOperator extends JoinOperator {
     private KeyedEntries keys;
 
     private RowRings rings = new RowRings();
+
+    /// The numbers of each key column while the right side spills; otherwise null.
+    private RuntimeFilter.Builder @Nullable [] spilledKeys;
 
     /// The last of the right rows that may match the left one.
     private int last;
@@ -130,7 +135,19 @@ public final class HashJoinOperator extends JoinOperator {
 
     @Override
     int hashOfRight(@Nullable Object[] row) {
-        return new GroupKey(types, Evaluator.all(rightKeys, frame, row)).hashCode();
+        @Nullable Object[] values = Evaluator.all(rightKeys, frame, row);
+        for (int i = 0; spilledKeys != null && i < values.length; i++) {
+            if (values[i] instanceof Long number) {
+                spilledKeys[i].add(number);
+            }
+        }
+        return new GroupKey(types, values).hashCode();
+    }
+
+    @Override
+    void collectSpilledKeys() {
+        spilledKeys = new RuntimeFilter.Builder[types.length];
+        Arrays.setAll(spilledKeys, _ -> new RuntimeFilter.Builder(RuntimeFilter.Builder.KEYS_MAX));
     }
 
     @Override
@@ -140,11 +157,16 @@ public final class HashJoinOperator extends JoinOperator {
 
     @Override
     void restrictLeft(Operator left) {
+        RuntimeFilter.Builder[] spilled = spilledKeys;
+        spilledKeys = null;
         restrict(
                 left,
                 node.leftKeys(),
                 node.keyTypes(),
-                i -> isNumbered ? numbers : keys.numbers(i));
+                i ->
+                        spilled != null
+                                ? new JoinKeys(spilled[i])
+                                : new JoinKeys(isNumbered ? numbers : keys.numbers(i)));
     }
 
     /// Tells one side of a join which numbers the other side has for each of its key columns.
@@ -152,12 +174,12 @@ public final class HashJoinOperator extends JoinOperator {
             Operator side,
             List<Scalar> sideKeys,
             List<SqlType> keyTypes,
-            IntFunction<JoinKeys.Numbers> numbersOfKey) {
+            IntFunction<JoinKeys> numbersOfKey) {
         for (int i = 0; i < sideKeys.size(); i++) {
             if (sideKeys.get(i).expr() instanceof Expr.ColumnRef column
                     && Column.isNumber(column.type())
                     && isNumber(keyTypes.get(i))) {
-                side.restrict(column.slot(), new JoinKeys(numbersOfKey.apply(i)));
+                side.restrict(column.slot(), numbersOfKey.apply(i));
             }
         }
     }

@@ -149,7 +149,10 @@ abstract class JoinOperator implements Operator {
 
     abstract boolean hasHash();
 
-    /// Tells the left side what the right rows, which are all in memory, are looked up by.
+    /// Has [#hashOfRight] collect the keys of the rows that spill, until [#restrictLeft].
+    void collectSpilledKeys() {}
+
+    /// Gives the left side the keys of all right rows, which are in memory or have been collected.
     void restrictLeft(Operator left) {}
 
     /// No row may come of this that would not come otherwise, not even one that is dropped later: what is
@@ -283,11 +286,18 @@ abstract class JoinOperator implements Operator {
     private void part(@Nullable Object[] next) {
         Account parts = frame.run().workspace().spillable();
         files = parts;
+        boolean restrictsLeft = !keepsLeft() && !isLeftOpen;
+        if (restrictsLeft) {
+            collectSpilledKeys();
+        }
         Partitions rights = new Partitions(parts, 0);
         partHeld(rights);
         for (@Nullable Object[] row = next; row != null; row = right.next()) {
             Cancellation.step();
             rights.add(hashOfRight(row), row);
+        }
+        if (restrictsLeft) {
+            restrictLeft(left);
         }
         Partitions lefts = new Partitions(parts, 0);
         openLeft();

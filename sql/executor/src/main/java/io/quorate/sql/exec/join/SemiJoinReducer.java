@@ -4,6 +4,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.GroupKey;
+import io.quorate.sql.exec.runtime.JoinKeys;
 import io.quorate.sql.exec.runtime.Lookahead;
 import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.plan.PlanNode;
@@ -59,7 +60,11 @@ final class SemiJoinReducer implements Operator {
                 }
             }
             keys = distinct;
-            HashJoinOperator.restrict(right, node.rightKeys(), node.keyTypes(), distinct::numbers);
+            HashJoinOperator.restrict(
+                    right,
+                    node.rightKeys(),
+                    node.keyTypes(),
+                    i -> new JoinKeys(distinct.numbers(i)));
             right.reuseRows();
         }
         right.open();

@@ -3,15 +3,15 @@ package io.quorate.sql.exec.runtime;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.sql.plan.RuntimeFilter;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The numbers that one key has on the side of a join that is in memory: rows of the other side with others find
-/// no match.
+/// The numbers that one key has on one side of a join. A row of the other side with any other
+/// number finds no match.
 public final class JoinKeys {
-    /// A filter of more is too long to be sent with each request.
-    private static final int KEYS_MAX = 1 << 16;
+    /// Null once `filter` is built.
+    private @Nullable Supplier<RuntimeFilter.Builder> source;
 
-    private final Numbers numbers;
     private @Nullable ByteSlice filter;
 
     /// Where the numbers are.
@@ -22,14 +22,26 @@ public final class JoinKeys {
         void forEach(LongConsumer taker);
     }
 
+    /// Takes numbers that stay in memory. They are read only if a scan wants their filter.
     public JoinKeys(Numbers numbers) {
-        this.numbers = numbers;
+        source =
+                () -> {
+                    RuntimeFilter.Builder builder = new RuntimeFilter.Builder(numbers.count());
+                    numbers.forEach(builder::add);
+                    return builder;
+                };
+    }
+
+    /// Takes numbers that were collected while their rows spilled.
+    public JoinKeys(RuntimeFilter.Builder collected) {
+        source = () -> collected;
     }
 
     /// For a [RuntimeFilter]; null where there are too many.
     public @Nullable ByteSlice filter() {
-        if (filter == null && numbers.count() <= KEYS_MAX) {
-            filter = RuntimeFilter.write(numbers.count(), numbers::forEach);
+        if (source != null) {
+            filter = source.get().build();
+            source = null;
         }
         return filter;
     }
