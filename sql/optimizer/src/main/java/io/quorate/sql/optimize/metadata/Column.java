@@ -4,6 +4,7 @@ import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.Rel.JoinKind;
+import io.quorate.sql.optimize.rel.AlgebraRel;
 import io.quorate.sql.optimize.rel.LogicalScan;
 import io.quorate.sql.optimize.rel.MultiJoin;
 import io.quorate.sql.optimize.rel.Nodes;
@@ -50,7 +51,7 @@ public record Column(RelNode node, int slot) {
 
     /// An equality with a value that holds for all rows; null if none is known.
     public @Nullable Equality constant() {
-        for (Column column = this; column != null; column = column.source(false)) {
+        for (Column column = this; column != null; column = column.valueSource()) {
             for (Expr conjunct : column.ownConjuncts()) {
                 Equality equality = Equality.of(conjunct);
                 if (equality != null && equality.isConstant() && equality.slot() == column.slot) {
@@ -106,6 +107,19 @@ public record Column(RelNode node, int slot) {
         return Nodes.operator(node) instanceof Rel.Filter filter
                 ? Exprs.conjuncts(filter.condition())
                 : List.of();
+    }
+
+    /// Returns the input column that has all values of this column: the one that it copies, or
+    /// that every grouping set groups by.
+    private @Nullable Column valueSource() {
+        if (node instanceof AlgebraRel algebra
+                && algebra.operator() instanceof Rel.Aggregate aggregate) {
+            return aggregate.sets().sets().stream().allMatch(set -> set.contains(slot))
+                            && aggregate.groups().get(slot) instanceof Expr.ColumnRef key
+                    ? ofInputs(node, key.slot())
+                    : null;
+        }
+        return source(false);
     }
 
     /// The input column that it copies.
