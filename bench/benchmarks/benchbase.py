@@ -1,8 +1,10 @@
 """Runs workloads of BenchBase (github.com/cmu-db/benchbase) through all nodes, in turns with PostgreSQL.
 
 Build BenchBase with its profile `postgres`, and unpack the archive. Each workload keeps the mix of its sample
-configuration, and runs at READ COMMITTED without a rate limit. The rate is BenchBase's throughput. At --scale 1 the
-workloads have the scale factors that the report lists. These are no TPC results.
+configuration, and runs at READ COMMITTED without a rate limit. The rate is BenchBase's throughput, which includes
+failed transactions. At --scale 1 the workloads have the scale factors that the report lists. These are no TPC results.
+
+Fails if Quorate raises a SQLSTATE that PostgreSQL does not raise in that workload. Answers and data are not checked.
 """
 
 import json
@@ -39,6 +41,7 @@ def measure(run: Run) -> None:
     systems = (run.start_quorate(), run.start_postgres())
     rows: list[list[str]] = []
     ratios: list[float] = []
+    own_errors: list[str] = []
     for name in run.workloads:
         progress(f"Loading {name}")
         for system in systems:
@@ -60,9 +63,12 @@ def measure(run: Run) -> None:
         ratios.append(ours / theirs)
         rows.append([f"`{name}`", f"{scale_factor(run, name):g}", *(median_with_range(rates[system]) for system in systems),
                      f"{ratios[-1]:.2f}", *(failures(errors[system]) for system in systems)])
+        own_errors += (f"{sqlstate} in {name}" for sqlstate in errors[systems[0]] if sqlstate not in errors[systems[1]])
     print_table([f"Transactions a second, {run[CLIENTS]} terminals", "Scale factor", "Quorate", "PostgreSQL", "× PostgreSQL",
                  "Failed in Quorate", "Failed in PostgreSQL"], rows)
     print_paragraph(f"The geometric mean is {statistics.geometric_mean(ratios):.2f}, and the lowest ratio {min(ratios):.2f}.")
+    if own_errors:
+        raise Failure(f"only Quorate raised {', '.join(own_errors)}, and its rates include those transactions")
 
 
 def benchbase(run: Run, system: System, name: str, *arguments: str, warm_up_seconds: int = 0) -> str:
