@@ -87,6 +87,7 @@ def race(run: Run, rows: Path, load_script: str, queries: dict[str, str]) -> Non
         start = time.monotonic()
         execute(psql_command(system.ports[0]), f"{load_script}\nanalyze;", folder=rows)
         progress(f"{system.name} loaded and analysed the tables in {time.monotonic() - start:.0f} s")
+    postgres.sql("vacuum; checkpoint")  # or both would run in the background of its rounds
 
     latest: dict[tuple[System, str], Answer] = {}
 
