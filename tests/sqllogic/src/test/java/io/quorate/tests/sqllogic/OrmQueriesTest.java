@@ -2,22 +2,12 @@ package io.quorate.tests.sqllogic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.server.node.LocalCluster;
-import io.quorate.server.node.NodeFaults;
-import io.quorate.sql.QuorateSql;
-import io.quorate.sql.compare.Answer;
-import io.quorate.sql.compare.PostgresConnection;
-import io.quorate.sql.compare.PostgresServer;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
 import io.quorate.testing.Tier;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -37,61 +27,23 @@ final class OrmQueriesTest {
     private static final int QUERIES = Integer.getInteger("quorate.queries", Tier.size(30, 2_000));
     private static final int USERS = Integer.getInteger("quorate.users", Tier.size(300, 2_000));
 
-    /// The rows and index entries that PostgreSQL's scans have returned in this session's last transactions.
-    private static final String ROWS_READ =
-            "SELECT sum(pg_stat_get_xact_tuples_returned(oid)) FROM pg_class WHERE relnamespace = 'public'::regnamespace";
-
     /// A known miss: for a page in the order of a table's key, the planner filters a scan in that
     /// order, where PostgreSQL uses the filter's index and sorts. It matches a query with its plan.
     private static final Pattern PAGE_BY_FILTERED_KEY_SCAN =
             Pattern.compile(
                     "(?s)ORDER BY 1 LIMIT .*Index Scan using \\w+_pkey on \\w+ t0 [^\\n]*\\n *Filter: ");
 
-    /// A known miss: `= ANY` of an array does not make an outer join below it an inner one, so the
-    /// condition filters the whole join.
-    private static final Pattern ANY_ABOVE_AN_OUTER_JOIN =
-            Pattern.compile("LEFT JOIN (?:(?!JOIN).)*? (t\\d+) .*WHERE \\1\\.\\w+ = ANY \\(ARRAY");
-
-    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
-    private PostgresConnection postgres;
-    private PostgresConnection quorate;
+    private CountedReads reads;
 
     @BeforeAll
     void createTables(@TempDir Path data) throws IOException, InterruptedException {
-        postgres = closeLater(closeLater(PostgresServer.start()).connect());
-        LocalCluster cluster =
-                closeLater(
-                        LocalCluster.start(
-                                1,
-                                data,
-                                1,
-                                NodeFaults.NONE,
-                                (node, reason, cause) -> {
-                                    throw new AssertionError(node + " halts: " + reason, cause);
-                                }));
-        InetAddress host = InetAddress.getLoopbackAddress();
-        quorate =
-                closeLater(
-                        new PostgresConnection(
-                                new InetSocketAddress(
-                                        host,
-                                        cluster.listen(host.getHostAddress(), 0, true).getLast()),
-                                QuorateSql.DATABASE));
-        for (PostgresConnection each : List.of(postgres, quorate)) {
-            rows(each, OrmSchema.script(USERS));
-        }
-    }
-
-    private <T extends AutoCloseable> T closeLater(T resource) {
-        opened.push(resource);
-        return resource;
+        reads = new CountedReads(data);
+        reads.runOnBoth(OrmSchema.script(USERS));
     }
 
     @AfterAll
-    void close() throws Exception {
-        for (AutoCloseable resource : opened) {
-            resource.close();
-        }
+    void close() throws IOException {
+        reads.close();
     }
 
     @Test
@@ -108,10 +60,9 @@ final class OrmQueriesTest {
     void generatedQueriesReadAtMostTenTimesAsMuch() {
         assertThat(
                         IntStream.range(0, QUERIES)
-                                .mapToObj(i -> excess(OrmQueries.query(seed(), i), 10, 100))
+                                .mapToObj(i -> reads.excess(OrmQueries.query(seed(), i), 10, 100))
                                 .flatMap(Optional::stream)
-                                .filter(PAGE_BY_FILTERED_KEY_SCAN.asPredicate().negate())
-                                .filter(ANY_ABOVE_AN_OUTER_JOIN.asPredicate().negate()))
+                                .filter(PAGE_BY_FILTERED_KEY_SCAN.asPredicate().negate()))
                 .isEmpty();
     }
 
@@ -155,8 +106,8 @@ final class OrmQueriesTest {
 
     /// PostgreSQL scans small tables whole, so its rows would be too large a budget.
     private void assertReadsFewKeys(String sql) {
-        List<String> plan = undone("EXPLAIN (ANALYZE, TIMING OFF) " + sql);
-        assertThat(keysRead(plan)).as("%s", String.join("\n", plan)).isLessThan(200);
+        List<String> plan = reads.plan(sql);
+        assertThat(CountedReads.keysRead(plan)).as("%s", String.join("\n", plan)).isLessThan(200);
     }
 
     private static Stream<String> statementsOf(String file) throws IOException {
@@ -166,62 +117,10 @@ final class OrmQueriesTest {
 
     private String excesses(Stream<String> statements, int factor, int spare) {
         return statements
-                .map(sql -> excess(sql, factor, spare))
+                .map(sql -> reads.excess(sql, factor, spare))
                 .flatMap(Optional::stream)
                 .limit(Integer.getInteger("quorate.shown", 20))
                 .collect(Collectors.joining("\n\n"));
-    }
-
-    private Optional<String> excess(String sql, int factor, int spare) {
-        long before = Long.parseLong(rows(postgres, "BEGIN; " + ROWS_READ).getFirst());
-        Answer answer = postgres.ask(sql);
-        if (answer instanceof Answer.Failure failure && failure.sqlState().equals("57014")) {
-            // Some of its plans are quadratic. Hash joins give the answer, and a smaller budget.
-            before =
-                    Long.parseLong(
-                            rows(
-                                            postgres,
-                                            "ROLLBACK; BEGIN; SET LOCAL enable_nestloop = off; SET LOCAL statement_timeout = 0; "
-                                                    + ROWS_READ)
-                                    .getFirst());
-            answer = postgres.ask(sql);
-        }
-        List<String> expected = rowsOf(answer, sql);
-        long rowsRead = Long.parseLong(rows(postgres, ROWS_READ).getFirst()) - before;
-        rows(postgres, "ROLLBACK");
-        assertThat(undone(sql)).as(sql).containsExactlyInAnyOrderElementsOf(expected);
-        List<String> plan = undone("EXPLAIN (ANALYZE, TIMING OFF) " + sql);
-        long keysRead = keysRead(plan);
-        return keysRead <= factor * rowsRead + spare
-                ? Optional.empty()
-                : Optional.of(
-                        "%d keys for PostgreSQL's %d rows: %s\n%s"
-                                .formatted(keysRead, rowsRead, sql, String.join("\n", plan)));
-    }
-
-    private static long keysRead(List<String> plan) {
-        String prefix = "Keys Read: ";
-        return Long.parseLong(
-                plan.stream()
-                        .filter(line -> line.startsWith(prefix))
-                        .findFirst()
-                        .orElseThrow()
-                        .substring(prefix.length()));
-    }
-
-    private List<String> undone(String sql) {
-        List<String> rows = rows(quorate, "BEGIN; " + sql);
-        rows(quorate, "ROLLBACK");
-        return rows;
-    }
-
-    private static List<String> rows(PostgresConnection connection, String sql) {
-        return rowsOf(connection.ask(sql), sql);
-    }
-
-    private static List<String> rowsOf(Answer answer, String sql) {
-        assertThat(answer).as(sql).isInstanceOf(Answer.Rows.class);
-        return ((Answer.Rows) answer).rows();
     }
 
     private static long seed() {

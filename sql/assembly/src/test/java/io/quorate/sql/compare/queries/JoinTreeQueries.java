@@ -204,11 +204,24 @@ final class JoinTreeQueries {
                         "%s IS NOT NULL",
                         "%s < 3",
                         "NOT %s IN (1, 2)",
+                        random.oneOf("%s", "NOT %s", "(%s) IS NOT TRUE").formatted(quantified()),
                         "coalesce(%s, 0) < 2",
                         "(%s > 1) IS NOT TRUE",
                         "(%s = 1 OR %s = 2)",
                         "(%s = 1 OR %s IS NULL)")
                 .formatted(number(from), number(from));
+    }
+
+    /// Returns a comparison of `%s` with an array, which may be empty or have another column.
+    private String quantified() {
+        return "%%s %s (%s)"
+                .formatted(
+                        random.oneOf("= ANY", "< ANY", "<> ALL", "<= ALL"),
+                        random.oneOf(
+                                "ARRAY[1, 2]",
+                                "ARRAY[1, %s]",
+                                "ARRAY[]::int[]",
+                                "ARRAY(SELECT a FROM nothing)"));
     }
 
     private String number(From from) {

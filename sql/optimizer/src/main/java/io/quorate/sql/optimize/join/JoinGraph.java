@@ -119,7 +119,11 @@ final class JoinGraph {
     private List<Expr> addJoin(RelNode node, Rel.Join join, BitSet rejected) {
         List<RelNode> sides = Nodes.logical(node).getInputs();
         int leftWidth = Nodes.width(sides.getFirst());
-        JoinKind kind = reduced(join.kind(), rejected, leftWidth);
+        JoinKind kind =
+                NullRejection.reduced(
+                        join.kind(),
+                        !rejected.get(0, leftWidth).isEmpty(),
+                        rejected.length() > leftWidth);
         if (kind == JoinKind.INNER) {
             return addInner(sides, join.condition(), rejected);
         }
@@ -140,21 +144,6 @@ final class JoinGraph {
         List<Expr> both = concat(left, Nodes.columns(sides.getLast(), width));
         addDependent(sides.getLast(), kind, join.condition(), both);
         return kind == JoinKind.LEFT ? both : left;
-    }
-
-    /// The kind of join that leaves out the padded rows that would be rejected.
-    private static JoinKind reduced(JoinKind kind, BitSet rejected, int leftWidth) {
-        boolean needsLeft = !rejected.get(0, leftWidth).isEmpty();
-        boolean needsRight = rejected.length() > leftWidth;
-        return switch (kind) {
-            case INNER, SEMI, ANTI -> kind;
-            case LEFT -> needsRight ? JoinKind.INNER : kind;
-            case RIGHT -> needsLeft ? JoinKind.INNER : kind;
-            case FULL ->
-                    needsLeft
-                            ? reduced(JoinKind.LEFT, rejected, leftWidth)
-                            : needsRight ? JoinKind.RIGHT : kind;
-        };
     }
 
     private void addDependent(RelNode node, JoinKind kind, Expr condition, List<Expr> both) {

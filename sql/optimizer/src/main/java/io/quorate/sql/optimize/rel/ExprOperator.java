@@ -6,8 +6,6 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Iterator;
 import java.util.List;
-import java.util.function.Supplier;
-import org.apache.calcite.plan.Strong;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.sql.SqlFunction;
 import org.apache.calcite.sql.SqlFunctionCategory;
@@ -60,19 +58,6 @@ final class ExprOperator extends SqlFunction {
     @Override
     public boolean isDeterministic() {
         return !Exprs.isVolatile(template);
-    }
-
-    /// A strict predicate above an outer join turns it into an inner join.
-    @Override
-    public Supplier<Strong.Policy> getStrongPolicyInference() {
-        boolean strict =
-                switch (template) {
-                    case Expr.Call call -> call.callee().strict();
-                    case Expr.Cast _ -> true;
-                    case Expr.InList list -> list.equality().strict() && exposed.length() == 1;
-                    default -> false;
-                };
-        return strict && !exposed.isEmpty() ? () -> Strong.Policy.ANY : () -> Strong.Policy.AS_IS;
     }
 
     @Override

@@ -59,6 +59,7 @@ public final class Rewriter {
                                 PlannerRule.FILTER_BELOW_PROJECTION,
                                 core(CoreRules.FILTER_PROJECT_TRANSPOSE)),
                         when(PlannerRule.FILTER_BELOW_PROJECTION, new VolatileGuardRule()),
+                        when(PlannerRule.FILTER_INTO_JOIN, new OuterJoinReductionRule()),
                         when(PlannerRule.FILTER_INTO_JOIN, core(filterIntoJoin())),
                         when(PlannerRule.FILTER_INTO_JOIN, new FilterIntoMultiJoinRule()),
                         when(
