@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -36,9 +37,12 @@ final class SelectiveQueriesTest {
 
     @TestFactory
     Stream<DynamicTest> queriesReadAtMostThreeTimesAsMuch() throws IOException {
+        return queries().map(sql -> DynamicTest.dynamicTest(sql, () -> assertReadsLittle(sql)));
+    }
+
+    private static Stream<String> queries() throws IOException {
         return Files.readAllLines(RESOURCES.resolve("selective-queries.txt")).stream()
-                .filter(line -> !line.startsWith("#"))
-                .map(sql -> DynamicTest.dynamicTest(sql, () -> assertReadsLittle(sql)));
+                .filter(line -> !line.startsWith("#"));
     }
 
     @Test
@@ -50,6 +54,17 @@ final class SelectiveQueriesTest {
         } finally {
             reads.runOnBoth("RESET ROLE");
         }
+    }
+
+    /// PostgreSQL 18 skips through the key of `stock`, and reads 925 rows. Version 15 scans that table.
+    @Test
+    void aFewProductsLeadToTheirStockByTheSecondColumnOfItsKey() throws IOException {
+        String query = queries().filter(sql -> sql.contains("stock k")).findFirst().orElseThrow();
+        List<String> plan = reads.plan(query);
+
+        assertThat(CountedReads.keysRead(plan))
+                .as(String.join("\n", plan))
+                .isLessThanOrEqualTo(3 * 925);
     }
 
     /// Both conditions hold for every row. PostgreSQL 15 loses the padded ones.

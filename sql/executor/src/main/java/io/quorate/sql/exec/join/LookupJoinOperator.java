@@ -11,6 +11,7 @@ import io.quorate.sql.algebra.Rel.JoinKind;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.exec.runtime.RowArrays;
+import io.quorate.sql.exec.scan.IndexGroups;
 import io.quorate.sql.exec.scan.IndexReader;
 import io.quorate.sql.exec.scan.KeyRanges;
 import io.quorate.sql.exec.scan.KeyReader;
@@ -68,6 +69,10 @@ public final class LookupJoinOperator implements Operator {
     private final ArrayDeque<Lookup> pending = new ArrayDeque<>();
     private final RangeCache cache = new RangeCache();
     private final WholeIndex whole;
+
+    /// Null unless the join searches a later column of its index.
+    private final @Nullable IndexGroups groups;
+
     private @Nullable Lookup current;
     private boolean matched;
 
@@ -122,6 +127,8 @@ public final class LookupJoinOperator implements Operator {
                         node.filter(),
                         frame);
         this.batchesRanges = node.access().hasDiscretePrefix() && !node.access().reverse();
+        IndexAccess.Span skipTo = node.access().skipTo();
+        this.groups = skipTo == null ? null : new IndexGroups(table, node.access(), skipTo, frame);
     }
 
     @Override
@@ -261,6 +268,9 @@ public final class LookupJoinOperator implements Operator {
 
     private void fill() {
         int rowsMax = node.access().isPoint() ? points : batchesRanges ? ranges : 1;
+        if (groups != null) {
+            rowsMax = Math.min(ranges, groups.rowsFor(RANGES_MAX));
+        }
         if (wantedRows > 0 && !hasDropped) {
             rowsMax = Math.min(rowsMax, wantedRows);
         }
@@ -271,7 +281,7 @@ public final class LookupJoinOperator implements Operator {
                         .read(rows, BATCH_BYTES_MAX, bytesMax -> takeLeft(rows, bytesMax));
         if (node.access().isPoint()) {
             joinByPoints(batch);
-        } else if (batch.size() > 1) {
+        } else if (groups == null ? batch.size() > 1 : groups.serves(batch)) {
             joinByRanges(batch);
         } else {
             stream(batch);
@@ -310,7 +320,10 @@ public final class LookupJoinOperator implements Operator {
         NavigableMap<ByteSlice, KeyRange> wanted = new TreeMap<>();
         for (@Nullable Object[] row : batch) {
             List<KeyRange> own =
-                    KeyRanges.ranges(table, node.access(), node.access().index(), frame, row);
+                    groups != null
+                            ? groups.rangesOf(row)
+                            : KeyRanges.ranges(
+                                    table, node.access(), node.access().index(), frame, row);
             rangesOf.add(own);
             own.forEach(range -> KeyRanges.addIfDisjoint(range, wanted));
         }

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// Evaluates the spans of an [IndexAccess] for one outer row, and encodes them as keys.
 public final class KeyRanges {
     /// What a key takes besides its bytes, with the range that it may become.
-    private static final long KEY_BYTES = 128;
+    static final long KEY_BYTES = 128;
 
     private static final KeyRange NOTHING = new KeyRange(ByteSlice.EMPTY, ByteSlice.EMPTY);
 
@@ -119,6 +119,13 @@ public final class KeyRanges {
         return ranges;
     }
 
+    /// Returns the keys that begin with a prefix, and whose rest lies in a range.
+    static KeyRange behind(ByteSlice prefix, KeyRange rest) {
+        ByteSlice end = rest.end();
+        return new KeyRange(
+                prefix.concat(rest.start()), end == null ? prefix.prefixEnd() : prefix.concat(end));
+    }
+
     /// Adds a range to disjoint ones, which are kept by their starts, unless it is empty or overlaps one of them.
     public static boolean addIfDisjoint(KeyRange range, NavigableMap<ByteSlice, KeyRange> ranges) {
         Map.Entry<ByteSlice, KeyRange> below = ranges.lowerEntry(endOf(range));
@@ -193,13 +200,9 @@ public final class KeyRanges {
         if (allowed.values() != null) {
             extended(prefixes, allowed.values()).forEach(key -> ranges.add(KeyRange.prefix(key)));
         } else if (!allowed.range().isEmpty()) {
-            ByteSlice end = allowed.range().end();
             StatementMemory.need(KEY_BYTES * (ranges.size() + prefixes.size()));
             for (ByteSlice prefix : prefixes) {
-                ranges.add(
-                        new KeyRange(
-                                prefix.concat(allowed.range().start()),
-                                end == null ? prefix.prefixEnd() : prefix.concat(end)));
+                ranges.add(behind(prefix, allowed.range()));
             }
         }
     }

@@ -133,12 +133,7 @@ final class SkipCursor implements RowCursor {
         List<KeyRange> wanted = new ArrayList<>();
         for (KeyRange within : withinGroup.values()) {
             Cancellation.step();
-            ByteSlice end = within.end();
-            KeyRange range =
-                    following.intersect(
-                            new KeyRange(
-                                    prefix.concat(within.start()),
-                                    end == null ? null : prefix.concat(end)));
+            KeyRange range = following.intersect(KeyRanges.behind(prefix, within));
             if (!range.isEmpty()) {
                 wanted.add(range);
             }

@@ -34,7 +34,8 @@ final class PlanTitles {
             case PlanNode.OrderedJoin ordered -> of(ordered.join());
             case PlanNode.NestedLoop join -> "Nested Loop" + kind(join.kind());
             case PlanNode.LookupJoin join ->
-                    (join.isIndexOnly() ? "Index Only Lookup" : "Index Lookup")
+                    (join.isIndexOnly() ? "Index Only" : "Index")
+                            + (join.access().skipTo() == null ? " Lookup" : " Skip Lookup")
                             + kind(join.kind())
                             + " Join using "
                             + join.access().indexNames()

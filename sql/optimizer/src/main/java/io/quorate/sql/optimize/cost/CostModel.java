@@ -206,6 +206,16 @@ public final class CostModel {
                 .plus(new Cost(0, 0, scan.roundTrips(), 0));
     }
 
+    /// Finds each group of an index once, and reads its ranges for each outer row.
+    ///
+    /// @param scan the cost of the entries for one outer row
+    public static Cost skipLookupJoin(AccessPath path, Cost scan, double groups, double outerRows) {
+        double ranges = outerRows * groups * path.seeksPerGroup();
+        double charged = groups + Math.max(0, ranges - UNCHARGED_RANGES);
+        return scan.multiplyBy(outerRows)
+                .plus(new Cost(ranges * PROBE_ROWS + charged * RANGE_ROWS, 0, groups, 0));
+    }
+
     /// Outer rows of a lookup join that find their key, with so many `entries`, already read by their batch. They cost more than
     /// probes of a hash join.
     public static Cost sharedLookups(double outerRows, double entries) {

@@ -162,10 +162,10 @@ public final class Implementations {
                 if (mayNeedOrder || path.isConstrained()) {
                     operators.add(new IndexScan(scan, path));
                 }
-                IndexScan skipping =
-                        uses(PlannerRule.SKIP_SCAN) ? IndexScan.skipping(scan, path) : null;
+                AccessPath skipping =
+                        uses(PlannerRule.SKIP_SCAN) ? IndexScan.skipping(scan, path, 0) : null;
                 if (skipping != null) {
-                    operators.add(skipping);
+                    operators.add(new IndexScan(scan, skipping));
                 }
                 byKey |= path.isPoint();
             }

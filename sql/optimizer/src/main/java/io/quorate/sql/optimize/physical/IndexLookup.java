@@ -42,6 +42,9 @@ record IndexLookup(
         Cost once,
         @Nullable MemberFilter pruning)
         implements Lookup {
+    /// The most groups of a skip scan in which each outer row is looked up.
+    private static final double GROUPS_MAX = 1_024;
+
     /// The paths that use at least one join conjunct.
     ///
     /// @param conjuncts over the outer row followed by the table's
@@ -64,9 +67,23 @@ record IndexLookup(
                         outerWidth,
                         expr -> !Exprs.isVolatile(expr) && Exprs.slots(expr).length() <= outerWidth)
                 .stream()
-                .filter(path -> !Collections.disjoint(path.conditions(), joining))
+                .map(path -> uses(path, joining) ? path : skipping(scan, outerWidth, path))
+                .filter(path -> path != null && uses(path, joining))
                 .map(path -> of(scan, outerWidth, path, pruning))
                 .toList();
+    }
+
+    private static boolean uses(AccessPath path, List<Expr> conjuncts) {
+        return !Collections.disjoint(path.conditions(), conjuncts);
+    }
+
+    /// Returns a path as a skip scan, or null unless it has few groups.
+    private static @Nullable AccessPath skipping(
+            LogicalScan scan, int outerWidth, AccessPath path) {
+        AccessPath skipping = IndexScan.skipping(scan, path, outerWidth);
+        return skipping == null || IndexScan.groups(scan, skipping, outerWidth) > GROUPS_MAX
+                ? null
+                : skipping;
     }
 
     private static IndexLookup of(
@@ -84,9 +101,15 @@ record IndexLookup(
     @Override
     public Cost cost(double outerRows) {
         return pruning == null
-                ? CostModel.lookupJoin(path, once, outerRows)
-                : CostModel.lookupJoin(path, once, outerRows * pruning.share())
-                        .plus(CostModel.pipelined(outerRows));
+                ? ofLookups(outerRows)
+                : ofLookups(outerRows * pruning.share()).plus(CostModel.pipelined(outerRows));
+    }
+
+    private Cost ofLookups(double lookups) {
+        return path.seeksPerGroup() == 0
+                ? CostModel.lookupJoin(path, once, lookups)
+                : CostModel.skipLookupJoin(
+                        path, once, IndexScan.groups(scan, path, outerWidth), lookups);
     }
 
     /// A batch reads each of its keys or short ranges once, however many outer rows lead to it.

@@ -97,7 +97,8 @@ public final class AccessPath {
     public boolean isAllowedBy(Set<PlannerRule> rules) {
         return (rules.contains(PlannerRule.ROW_KEY_ACCESS)
                         || spans.stream().noneMatch(Span::byRowKey))
-                && (rules.contains(PlannerRule.TERM_SEARCH) || search == null);
+                && (rules.contains(PlannerRule.TERM_SEARCH) || search == null)
+                && (rules.contains(PlannerRule.SKIP_SCAN) || skipTo == null);
     }
 
     /// The conjuncts that narrow the scan.

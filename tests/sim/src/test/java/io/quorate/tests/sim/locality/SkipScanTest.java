@@ -102,6 +102,54 @@ class SkipScanTest {
         }
     }
 
+    /// The outer rows repeat a value, and have a NULL and a value without matches.
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    indexed  | SELECT v, t.id FROM %s JOIN %s t ON kind = v
+                    keyed    | SELECT v, t.id FROM %s LEFT JOIN %s t ON kind = v AND source = 1 AND id > 900
+                    keyed    | SELECT v, t.id FROM %s JOIN %s t ON kind IN (v, v + 2) AND source > 0
+                    keyed    | SELECT v FROM %s WHERE NOT EXISTS (SELECT FROM %s WHERE kind = v)
+                    labelled | SELECT v, t.level FROM %s JOIN %s t ON level = v
+                    """)
+    void aJoinReadsOnlyTheMatchesOfEachGroup(String table, String query) {
+        String outer = "(VALUES (7), (249), (7), (NULL), (900)) o (v)";
+        String skipping = query.formatted(outer, table);
+
+        assertThat(plan(skipping)).contains("Skip Lookup");
+        assertThat(shop.ask(skipping))
+                .isNotEmpty()
+                .containsExactlyInAnyOrderElementsOf(shop.ask(query.formatted(outer, "plain")));
+        assertThat(keysRead(skipping)).isLessThan(200);
+    }
+
+    /// The planner expects a single outer row.
+    @Test
+    void aJoinWithManyOuterRowsReadsTheIndexOnce() {
+        String query =
+                "SELECT count(*) FROM plain o JOIN keyed t ON t.kind = o.id WHERE o.id + 0 = o.id AND o.kind + 0 = o.kind";
+
+        assertThat(plan(query)).contains("Skip Lookup");
+        assertThat(shop.ask(query)).containsExactly("4000");
+        assertThat(keysRead(query)).isLessThan(3 * 8_000);
+        assertThat(number("Round Trips: (\\d+)", query)).isLessThan(60);
+    }
+
+    /// The statistics know neither 200 new groups, nor 5,000, which are too many to list.
+    @ParameterizedTest
+    @ValueSource(ints = {200, 5_000})
+    void aJoinFindsTheMatchesOfNewGroups(int groups) {
+        String query = "SELECT count(*) FROM (VALUES (7), (8)) o (v) JOIN keyed ON kind = v";
+        run(
+                "BEGIN; INSERT INTO keyed SELECT g, 2, g, g %% 10 FROM generate_series(1, %d) g"
+                        .formatted(groups));
+
+        assertThat(plan(query)).contains("Skip Lookup");
+        assertThat(shop.ask(query)).containsExactly(String.valueOf(32 + groups / 5));
+    }
+
     @Test
     void aColumnWithManyValuesIsNotSkipped() {
         assertThat(plan("SELECT * FROM keyed WHERE source = 0 AND id = 8"))
@@ -130,7 +178,13 @@ class SkipScanTest {
     @ParameterizedTest
     @ValueSource(strings = {"0, 2", "0, 9", "7, 0"})
     void aSerializableCommitNoticesANewMatch(String group) {
-        run("BEGIN ISOLATION LEVEL SERIALIZABLE; SELECT * FROM keyed WHERE kind = 7");
+        assertConflict("SELECT * FROM keyed WHERE kind = 7", group);
+        assertConflict("SELECT * FROM (VALUES (7), (8)) o (v) JOIN keyed ON kind = v", group);
+    }
+
+    private void assertConflict(String query, String group) {
+        assertThat(plan(query)).contains(" Skip ");
+        run("BEGIN ISOLATION LEVEL SERIALIZABLE; " + query);
         shop.runElsewhere("INSERT INTO keyed VALUES (-1, " + group + ", 7)");
         run("INSERT INTO orders VALUES (1)");
         assertThat(shop.errorOf("COMMIT")).isEqualTo(ErrorCode.SERIALIZATION_FAILURE);

@@ -38,24 +38,27 @@ public record IndexScan(LogicalScan scan, AccessPath path) implements PhysicalOp
     /// A skip scan needs this many entries in the average group. It takes two requests for each.
     private static final double GROUP_ENTRIES_MIN = 256;
 
-    /// Returns the skip scan for a path, or null if it has none or its groups are small. A
-    /// correlated scan has none, because the runs of a subquery share their requests.
-    public static @Nullable IndexScan skipping(LogicalScan scan, AccessPath path) {
+    /// Returns a path as a skip scan, or null if it cannot skip or its groups are small. A
+    /// correlated scan never skips, because the runs of a subquery share their requests.
+    ///
+    /// @param firstSlot where the table's columns begin in the row that the path's conjuncts read
+    public static @Nullable AccessPath skipping(LogicalScan scan, AccessPath path, int firstSlot) {
         AccessPath skipping = path.skipping();
         return skipping == null
                         || scan.read().conjuncts().stream()
                                 .anyMatch(
                                         each -> Exprs.any(each, Expr.Correlated.class::isInstance))
-                        || entries(scan, path, 0) < GROUP_ENTRIES_MIN * groups(scan, skipping)
+                        || entries(scan, path, firstSlot)
+                                < GROUP_ENTRIES_MIN * groups(scan, skipping, firstSlot)
                 ? null
-                : new IndexScan(scan, skipping);
+                : skipping;
     }
 
     /// Estimates the groups of a skip scan. Without statistics, each row counts as one.
-    private static double groups(LogicalScan scan, AccessPath path) {
+    public static double groups(LogicalScan scan, AccessPath path, int firstSlot) {
         TableDescriptor table = scan.read().requireTable();
         return path.groups(
-                Selectivities.ofScan(scan, 0)::of,
+                Selectivities.ofScan(scan, firstSlot)::of,
                 column -> {
                     AnalyzedColumn known =
                             AnalyzedColumn.of(
@@ -69,7 +72,7 @@ public record IndexScan(LogicalScan scan, AccessPath path) implements PhysicalOp
                 });
     }
 
-    /// What a path costs for one set of operands.
+    /// What a path costs for one set of operands, without its skips.
     ///
     /// @param firstSlot where the table's columns begin in the row that the path's conjuncts read
     /// @param fraction of its rows that are read
@@ -85,9 +88,6 @@ public record IndexScan(LogicalScan scan, AccessPath path) implements PhysicalOp
         if (search == null || path.isUnion()) {
             rows = entries(scan, path, firstSlot) * fraction;
             cost = CostModel.indexScan(table, path, covering, rows, scan.fetchRows());
-        }
-        if (path.seeksPerGroup() > 0) {
-            cost = cost.plus(CostModel.skips(path, Math.max(1, groups(scan, path) * fraction)));
         }
         if (search != null) {
             double tableRows = scan.getTable().getRowCount();
@@ -134,7 +134,10 @@ public record IndexScan(LogicalScan scan, AccessPath path) implements PhysicalOp
         if (required.isOrdered() && !path.rest().isEmpty()) {
             fraction += (1 - fraction) * REJECTED_FIRST;
         }
-        return cost(scan, path, 0, scan.read().isCoveredBy(path, path.rest()), fraction);
+        Cost cost = cost(scan, path, 0, scan.read().isCoveredBy(path, path.rest()), fraction);
+        return path.seeksPerGroup() == 0
+                ? cost
+                : cost.plus(CostModel.skips(path, Math.max(1, groups(scan, path, 0) * fraction)));
     }
 
     @Override
