@@ -54,6 +54,23 @@ public final class CompiledPlan {
 
     /// @param reads what binding the statement looked up
     public CompiledPlan(PhysicalPlan physical, RequiredPrivileges privileges, SchemaReads reads) {
+        this(physical, privileges, reads, PlanCompiler.compile(List.of(physical.root())));
+    }
+
+    /// Compiles one stage of a distributed query. Its rows may leave long values unread.
+    public static CompiledPlan ofStage(PhysicalPlan physical) {
+        return new CompiledPlan(
+                physical,
+                RequiredPrivileges.NONE,
+                SchemaReads.UNKNOWN,
+                PlanCompiler.compileStage(physical.root()));
+    }
+
+    private CompiledPlan(
+            PhysicalPlan physical,
+            RequiredPrivileges privileges,
+            SchemaReads reads,
+            Evaluators evaluators) {
         this.reads = reads;
         this.privileges = privileges;
         this.physical = physical;
@@ -65,7 +82,7 @@ public final class CompiledPlan {
         PointQuery.PointLock lock = PointQuery.lockOf(physical);
         this.pointScan = lock == null ? PointQuery.scanOf(physical) : lock.scan();
         this.pointLock = lock == null ? null : lock.mode();
-        this.evaluators = PlanCompiler.compile(List.of(physical.root()));
+        this.evaluators = evaluators;
         this.mayRunVolatileRoutine =
                 triggers.exist()
                         || evaluators.callsVolatileRoutine()

@@ -125,7 +125,8 @@ final class Operators implements OperatorFactory {
             case PlanNode.PartialAggregate aggregate ->
                     throw Check.unreachable("regions compute partial aggregates");
             case PlanNode.Staged staged -> new StagedOperator(staged, frame);
-            case PlanNode.Given given -> new GivenOperator(inputs.apply(given.origin()));
+            case PlanNode.Given given ->
+                    new GivenOperator(inputs.apply(given.origin()), frame.run().longValues());
             case PlanNode.Window window ->
                     new WindowOperator(create(window.input(), frame), window, frame);
             case PlanNode.Sort sort -> new SortOperator(create(sort.input(), frame), sort, frame);

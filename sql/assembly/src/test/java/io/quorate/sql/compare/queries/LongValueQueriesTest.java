@@ -3,6 +3,7 @@ package io.quorate.sql.compare.queries;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.codec.VersionRange;
+import io.quorate.sql.QuorateSql;
 import io.quorate.sql.compare.Answer;
 import io.quorate.sql.compare.Comparison;
 import io.quorate.sql.compare.Judge;
@@ -21,7 +22,7 @@ import java.util.EnumSet;
 import org.junit.jupiter.api.Test;
 
 /// [LongValueQueries] give PostgreSQL's answers. Of four seeds, one has little memory, one tells the
-/// planner that tables are large, and one runs at the oldest cluster version.
+/// planner that tables are large, and one runs at the oldest cluster version. Every other query asks for stages.
 @Scaled
 @DefaultTier
 class LongValueQueriesTest {
@@ -47,14 +48,17 @@ class LongValueQueriesTest {
         LoneNode node = seed % 4 == 1 ? LoneNode.fromDisk(CRAMPED_ROW_BYTES) : new LoneNode();
         Statistics statistics = seed % 4 == 2 ? _ -> 5_000 : Statistics.ANALYZED;
         Planner planner = new Planner(statistics, EnumSet.allOf(PlannerRule.class));
+        QuorateSql engine = node.engine(planner);
+        engine.start();
         try (node;
-                Answer.Source quorate = QuorateSource.withoutStages(node.engine(planner))) {
+                Answer.Source quorate = QuorateSource.withoutStages(engine)) {
             Comparison comparison = new Comparison(postgres, quorate);
             LongValueQueries.DEFINITIONS.forEach(comparison::prepare);
             if (seed % 4 == 3) {
                 node.setClusterVersion(VersionRange.SUPPORTED.oldest());
             }
             for (int number = 0; number < QUERIES && !comparison.isFull(); number++) {
+                quorate.ask("SET distributed_queries = " + (number % 2 == 0 ? "off" : "on"));
                 for (String statement : LongValueQueries.statements(seed, number)) {
                     comparison.compare(number, statement, Judge.EXACT);
                 }

@@ -122,7 +122,7 @@ public final class ClusterStages implements Stages {
                         fileBytesMax)) {
             RowSource rows =
                     giveAll(query, stages, plans, gateway, context, given)
-                            ? collect(query, context)
+                            ? collect(query, gateway, context)
                             : null;
             tasksDone.add(query.effort().tasks());
             attempts.add(query.effort().attempts());
@@ -265,7 +265,8 @@ public final class ClusterStages implements Stages {
     }
 
     /// All rows; null where they have to be made at the gateway.
-    private @Nullable RowSource collect(StagedQuery query, ExecutionContext context) {
+    private @Nullable RowSource collect(
+            StagedQuery query, Gateway gateway, ExecutionContext context) {
         @Nullable HeldRows[] collected = new HeldRows[query.outputCount()];
         Trace trace = Trace.current();
         long mark = trace.begin(env);
@@ -280,7 +281,7 @@ public final class ClusterStages implements Stages {
                 isComplete = true;
                 for (int i = 0; i < collected.length; i++) {
                     if (collected[i] == null) {
-                        collected[i] = fetch(query, outputs.get(i), context);
+                        collected[i] = fetch(query, outputs.get(i), gateway, context);
                         isComplete &= collected[i] != null;
                     }
                 }
@@ -300,10 +301,11 @@ public final class ClusterStages implements Stages {
     }
 
     /// Null where the output is lost.
-    private @Nullable HeldRows fetch(StagedQuery query, Output output, ExecutionContext context) {
+    private @Nullable HeldRows fetch(
+            StagedQuery query, Output output, Gateway gateway, ExecutionContext context) {
         HeldRows held = context.workspace().holdRows();
         boolean isWhole = false;
-        FetchedRows rows = new FetchedRows(env, List.of(output), 0);
+        FetchedRows rows = new FetchedRows(env, List.of(output), 0, gateway.longValues());
         try {
             for (@Nullable Object[] row = rows.next(); row != null; row = rows.next()) {
                 held.add(row);

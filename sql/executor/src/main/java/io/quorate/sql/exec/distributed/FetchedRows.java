@@ -9,6 +9,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.exec.spill.RowSource;
 import io.quorate.sql.exec.spill.ShuffleOutput.BlockRows;
+import io.quorate.sql.row.LongValueReader;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -27,12 +28,14 @@ final class FetchedRows implements RowSource {
     private final Env env;
     private final Deque<Output> outputs;
     private final int part;
+    private final LongValueReader longValues;
     private final Deque<ByteSlice> blocks = new ArrayDeque<>();
     private @Nullable BlockRows block;
     private int nextBlock;
     private @Nullable TaskId missing;
 
-    FetchedRows(Env env, List<Output> outputs, int part) {
+    FetchedRows(Env env, List<Output> outputs, int part, LongValueReader longValues) {
+        this.longValues = longValues;
         this.env = env;
         this.outputs = new ArrayDeque<>(outputs);
         this.part = part;
@@ -50,7 +53,7 @@ final class FetchedRows implements RowSource {
                 return row;
             }
             ByteSlice following = blocks.poll();
-            block = following == null ? null : new BlockRows(following);
+            block = following == null ? null : new BlockRows(following, longValues);
             if (block == null) {
                 Output output = outputs.peek();
                 if (output == null) {

@@ -22,6 +22,7 @@ import io.quorate.sql.plan.Fragment;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.RowOrigin;
 import io.quorate.sql.plan.RuntimeFilter;
+import io.quorate.sql.row.LongValueReader;
 import io.quorate.txn.internal.Transaction;
 import io.quorate.txn.internal.TransactionManager;
 import java.util.ArrayList;
@@ -104,7 +105,7 @@ final class StageTask {
                         null,
                         null);
         ExecutionContext context = ExecutionContext.ofPart(transaction.statement(), workspace);
-        try (Execution rows = new CompiledPlan(plan).startStage(context, this::rowsOf)) {
+        try (Execution rows = CompiledPlan.ofStage(plan).startStage(context, this::rowsOf)) {
             for (@Nullable Object[] row = rows.next(); row != null; row = rows.next()) {
                 output.add(hash.of(row), row);
             }
@@ -146,7 +147,7 @@ final class StageTask {
         }
 
         @Override
-        public RowSource open() {
+        public RowSource open(LongValueReader longValues) {
             Transaction.ProgramCursor pieces =
                     transaction
                             .statement()
@@ -159,17 +160,18 @@ final class StageTask {
             if (pieces == null) {
                 throw new IllegalStateException("a reading transaction wrote nothing");
             }
-            return new TableRows(pieces, fragment.givenTypes(), positions, width);
+            return new TableRows(pieces, fragment.givenTypes(), positions, width, longValues);
         }
     }
 
     private GivenRows earlier(int input, boolean isCopied) {
-        return () -> {
+        return longValues -> {
             FetchedRows rows =
                     new FetchedRows(
                             around.env(),
                             assignment.inputs().get(input),
-                            isCopied ? 0 : assignment.part());
+                            isCopied ? 0 : assignment.part(),
+                            longValues);
             fetched.add(rows);
             return rows;
         };

@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.Restart;
 import io.quorate.sql.exec.coprocessor.FragmentResult;
 import io.quorate.sql.exec.spill.RowSource;
+import io.quorate.sql.row.LongValueReader;
 import io.quorate.sql.type.SqlType;
 import io.quorate.txn.internal.Transaction.Piece;
 import io.quorate.txn.internal.Transaction.ProgramCursor;
@@ -16,13 +17,20 @@ final class TableRows implements RowSource {
     private final List<SqlType> types;
     private final int[] positions;
     private final int width;
+    private final LongValueReader longValues;
     private @Nullable FragmentResult rows;
     private int row;
     private @Nullable Object @Nullable [] reused;
 
     /// @param types of the columns that the regions give
     /// @param positions of these columns in rows of this width
-    TableRows(ProgramCursor pieces, List<SqlType> types, List<Integer> positions, int width) {
+    TableRows(
+            ProgramCursor pieces,
+            List<SqlType> types,
+            List<Integer> positions,
+            int width,
+            LongValueReader longValues) {
+        this.longValues = longValues;
         this.pieces = pieces;
         this.types = types;
         this.positions = positions.stream().mapToInt(Integer::intValue).toArray();
@@ -46,7 +54,7 @@ final class TableRows implements RowSource {
         }
         @Nullable Object[] values = reused == null ? new Object[width] : reused;
         for (int i = 0; i < positions.length; i++) {
-            values[positions[i]] = rows.columns()[i].get(row);
+            values[positions[i]] = rows.columns()[i].getUnread(row);
         }
         row++;
         return values;
@@ -57,6 +65,7 @@ final class TableRows implements RowSource {
         if (made == null) {
             throw Restart.NEEDS_SESSION.error("a region leaves its rows to the gateway");
         }
+        made.placeLongValues(longValues);
         return made;
     }
 

@@ -101,6 +101,14 @@ public final class PlanCompiler {
                 compiler.rowByRow.isEmpty() ? Set.of() : compiler.rowByRow);
     }
 
+    /// Compiles the plan of a stage's tasks, which has no side effects.
+    public static Evaluators compileStage(PlanNode root) {
+        PlanCompiler compiler = new PlanCompiler();
+        compiler.valueLoads.addStage(root);
+        compiler.node(root, Demands.Demand.ALL);
+        return compiler.evaluators(compiler.batching, Set.of());
+    }
+
     /// The expressions of a table's constraints and referential actions.
     public static Evaluators compile(PlanNode.ChangedTable table) {
         return new PlanCompiler().table(table).evaluators(new Batching(), Set.of());

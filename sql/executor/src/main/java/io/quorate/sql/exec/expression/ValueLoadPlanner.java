@@ -47,6 +47,11 @@ final class ValueLoadPlanner {
         visit(root, NeededValues.ALL);
     }
 
+    /// Plans the tasks of a stage. A later stage or the gateway loads the values that they pass on.
+    void addStage(PlanNode root) {
+        visit(root, NeededValues.NONE);
+    }
+
     /// Plans the search for the rows that a referential action changes.
     void addTargets(PlanNode search) {
         visit(search, NeededValues.NONE);
@@ -122,8 +127,13 @@ final class ValueLoadPlanner {
             case PlanNode.Insert _, PlanNode.SetOperation _, PlanNode.Recursive _ ->
                     consumes(node, NeededValues.ALL);
 
-            // Rows travel between the stages of a query with all their values.
-            case PlanNode.Staged _, PlanNode.PartialAggregate _, PlanNode.Given _ -> loadsAll(node);
+            case PlanNode.Staged staged -> {
+                // Tasks plan their own loads, so any value that a scan leaves unread may arrive.
+                visit(staged.input(), NeededValues.NONE);
+                yield defers(node, needed, scansLongValues(staged));
+            }
+            case PlanNode.Given _ -> defers(node, needed, true);
+            case PlanNode.PartialAggregate _ -> loadsAll(node);
             case PlanNode.ViewScan _,
                     PlanNode.Values _,
                     PlanNode.FunctionScan _,
@@ -167,6 +177,14 @@ final class ValueLoadPlanner {
         loads.add(node, NeededValues.ALL, false);
         node.inputs().forEach(this::loadsAll);
         return false;
+    }
+
+    private static boolean scansLongValues(PlanNode node) {
+        return switch (node) {
+            case PlanNode.Gather gather -> scansLongValues(gather.scan());
+            case PlanNode.Scan scan -> leavesUnread(scan.table(), NeededValues.NONE);
+            default -> node.inputs().stream().anyMatch(ValueLoadPlanner::scansLongValues);
+        };
     }
 
     private static boolean leavesUnread(TableRows table, NeededValues needed) {

@@ -3,6 +3,7 @@ package io.quorate.sql.exec.runtime;
 import io.quorate.sql.exec.spill.RowSource;
 import io.quorate.sql.plan.Fragment;
 import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.row.LongValueReader;
 import org.jspecify.annotations.Nullable;
 
 /// Has parts of plans carried out by several nodes.
@@ -12,6 +13,9 @@ public interface Stages {
     interface Gateway {
         /// What regions are to be sent, with the values of this run; null where that cannot be computed.
         @Nullable Fragment fragment(PlanNode.Gather gather);
+
+        /// The reader for the long values that the stages leave unread.
+        LongValueReader longValues();
 
         /// Whether the guard of a scan excludes its table in this run.
         boolean isPruned(PlanNode.Gather gather);

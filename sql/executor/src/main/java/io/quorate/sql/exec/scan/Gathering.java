@@ -117,11 +117,7 @@ public final class Gathering implements AutoCloseable {
             long offset = RowOperators.offset(node.offset(), frame);
             fragment = fragment.withLimit(limit + offset < 0 ? Long.MAX_VALUE : limit + offset);
         }
-        NeededValues needed = frame.run().valueLoads().neededOf(node);
-        if (!needed.isAll()
-                && frame.context().clusterVersion() >= ClusterFeature.UNREAD_VALUES.since()) {
-            fragment = fragment.withNeeded(needed, node.positions());
-        }
+        fragment = withNeeded(fragment, node, frame);
         ByteSlice code = FragmentCodec.write(fragment.withKeyFilters(keyFilters.filters()));
         if (frame.context().keyMeter() != null) {
             code = FragmentPrograms.counting(code);
@@ -131,6 +127,19 @@ public final class Gathering implements AutoCloseable {
                         .statement()
                         .run(ranges, new Program(code, fragment.isBrief(), isLarge(node.scan())));
         return pieces == null ? null : new Gathering(node, keyFilters, frame, fragment, pieces);
+    }
+
+    /// Lets the regions give references in place of the long values that are not needed yet.
+    static Fragment withNeeded(Fragment fragment, PlanNode.Gather node, Frame frame) {
+        NeededValues needed = frame.run().valueLoads().neededOf(node);
+        return needed.isAll() || !sendsReferences(frame)
+                ? fragment
+                : fragment.withNeeded(needed, node.positions());
+    }
+
+    /// Returns whether all nodes can read references to long values in their messages.
+    static boolean sendsReferences(Frame frame) {
+        return frame.context().clusterVersion() >= ClusterFeature.UNREAD_VALUES.since();
     }
 
     private static @Nullable List<Expr> arguments(PlanNode.Gather node, Frame frame) {

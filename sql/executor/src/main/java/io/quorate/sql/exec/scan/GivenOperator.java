@@ -5,15 +5,18 @@ import io.quorate.sql.exec.runtime.GivenRows;
 import io.quorate.sql.exec.runtime.JoinKeys;
 import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.exec.spill.RowSource;
+import io.quorate.sql.row.LongValueReader;
 import org.jspecify.annotations.Nullable;
 
 /// Passes on rows from outside.
 public final class GivenOperator implements Operator {
+    private final LongValueReader longValues;
     private GivenRows origin;
     private @Nullable RowSource rows;
     private boolean reusesRows;
 
-    public GivenOperator(GivenRows origin) {
+    public GivenOperator(GivenRows origin, LongValueReader longValues) {
+        this.longValues = longValues;
         this.origin = origin;
     }
 
@@ -29,7 +32,7 @@ public final class GivenOperator implements Operator {
 
     @Override
     public void open() {
-        rows = origin.open();
+        rows = origin.open(longValues);
         if (reusesRows) {
             rows.reuseRows();
         }

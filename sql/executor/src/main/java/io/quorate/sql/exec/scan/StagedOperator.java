@@ -9,6 +9,8 @@ import io.quorate.sql.exec.runtime.Stages;
 import io.quorate.sql.exec.spill.RowSource;
 import io.quorate.sql.plan.Fragment;
 import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.row.LongValueReader;
+import io.quorate.sql.row.NeededValues;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +63,13 @@ public final class StagedOperator implements Operator {
         @Override
         public @Nullable Fragment fragment(PlanNode.Gather gather) {
             scans.add(gather.scan());
-            return Gathering.fragment(gather, frame);
+            Fragment fragment = Gathering.fragment(gather, frame);
+            return fragment == null ? null : Gathering.withNeeded(fragment, gather, frame);
+        }
+
+        @Override
+        public LongValueReader longValues() {
+            return frame.run().longValues();
         }
 
         @Override
@@ -71,7 +79,11 @@ public final class StagedOperator implements Operator {
 
         @Override
         public RowSource rows(PlanNode step) {
-            Operator operator = frame.operator(step);
+            Operator own = frame.operator(step);
+            Operator operator =
+                    Gathering.sendsReferences(frame)
+                            ? own
+                            : new ValueLoadOperator(own, step, NeededValues.ALL, frame);
             operator.open();
             return new RowSource() {
                 @Override

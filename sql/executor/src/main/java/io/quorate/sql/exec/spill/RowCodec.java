@@ -5,6 +5,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
+import io.quorate.sql.catalog.codec.DescriptorCodec;
 import io.quorate.sql.json.Json;
 import io.quorate.sql.json.JsonBytes;
 import io.quorate.sql.json.path.JsonPath;
@@ -53,12 +54,19 @@ public final class RowCodec {
     private static final int BITS = 16;
     private static final int TYPED = 17;
     private static final int LONG_VALUE = 18;
+    private static final int SHUFFLED_LONG_VALUE = 19;
 
     private final List<SqlType> types;
     private final ByteWriter part = new ByteWriter();
 
     /// The readers that its long values refer to by number; null unless the codec is [#local].
     private @Nullable List<LongValueReader> readers;
+
+    /// Whether it writes long values as references that other nodes can read.
+    private boolean sendsReferences;
+
+    /// The reader for such references; null unless the codec is [#receiving].
+    private @Nullable LongValueReader receiver;
 
     public RowCodec() {
         this(List.of());
@@ -73,6 +81,20 @@ public final class RowCodec {
     static RowCodec local() {
         RowCodec codec = new RowCodec();
         codec.readers = new ArrayList<>(0);
+        return codec;
+    }
+
+    /// Returns a codec that writes rows for other nodes. It leaves long values unread.
+    static RowCodec sending() {
+        RowCodec codec = new RowCodec();
+        codec.sendsReferences = true;
+        return codec;
+    }
+
+    /// Returns a codec that reads the rows of a [#sending] one.
+    static RowCodec receiving(LongValueReader reader) {
+        RowCodec codec = new RowCodec();
+        codec.receiver = reader;
         return codec;
     }
 
@@ -172,6 +194,11 @@ public final class RowCodec {
                             in,
                             Check.present(readers, "the codec is local").get(in.getVarInt()),
                             types.get(in.getVarInt()));
+            case SHUFFLED_LONG_VALUE ->
+                    LongValue.readReference(
+                            in,
+                            Check.present(receiver, "the codec is receiving"),
+                            DescriptorCodec.readType(in));
             case TYPED -> {
                 SqlType type = types.get(in.getVarInt());
                 yield ValueEncoding.decode(type, in.getBytes());
@@ -181,6 +208,12 @@ public final class RowCodec {
     }
 
     private void putLongValue(LongValue value, ByteWriter out) {
+        if (sendsReferences) {
+            out.putByte(SHUFFLED_LONG_VALUE);
+            DescriptorCodec.writeType(value.type(), out);
+            value.writeReference(out);
+            return;
+        }
         if (readers == null) {
             put(value.get(), out);
             return;

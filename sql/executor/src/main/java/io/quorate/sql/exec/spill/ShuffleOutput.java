@@ -2,6 +2,7 @@ package io.quorate.sql.exec.spill;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
+import io.quorate.sql.row.LongValueReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
@@ -25,7 +26,7 @@ public final class ShuffleOutput implements AutoCloseable {
         this.account = account;
         parts = new RowFile[count];
         for (int i = 0; i < count; i++) {
-            parts[i] = account.newFile();
+            parts[i] = account.newFile(RowCodec.sending());
         }
     }
 
@@ -98,10 +99,12 @@ public final class ShuffleOutput implements AutoCloseable {
 
     /// The rows of a block, one after the other.
     public static final class BlockRows {
-        private final RowCodec codec = new RowCodec();
+        private final RowCodec codec;
         private final ByteReader in;
 
-        public BlockRows(ByteSlice block) {
+        /// @param reader for the long values that the rows have left unread
+        public BlockRows(ByteSlice block, LongValueReader reader) {
+            codec = RowCodec.receiving(reader);
             in = new ByteReader(block);
         }
 

@@ -57,6 +57,7 @@ final class CountedStores implements AutoCloseable {
     private int cursorMoves;
     private int rowsRead;
     private long bytesRead;
+    private int longValuesRead;
 
     /// The calls by which appliers have read. Null unless they are being listed.
     private @Nullable List<String> readsAtApply;
@@ -108,6 +109,11 @@ final class CountedStores implements AutoCloseable {
         return bytesRead;
     }
 
+    /// How often a value of over 16 KiB was read.
+    int longValuesRead() {
+        return longValuesRead;
+    }
+
     /// Lets the time pass in which a region logs its row locks, after a split or a change of leader.
     void settle() {
         world.runFor(Duration.ofSeconds(4));
@@ -120,6 +126,7 @@ final class CountedStores implements AutoCloseable {
         cursorMoves = 0;
         rowsRead = 0;
         bytesRead = 0;
+        longValuesRead = 0;
         run(client, script);
         world.runFor(Duration.ofMillis(300));
     }
@@ -224,6 +231,7 @@ final class CountedStores implements AutoCloseable {
 
     private void noteValue(Object value) {
         bytesRead += value instanceof ByteSlice read ? read.length() : 0;
+        longValuesRead += value instanceof ByteSlice read && read.length() > 16 << 10 ? 1 : 0;
         if (value instanceof ByteSlice bytes && bytes.toUtf8().contains(MARK)) {
             rowsRead++;
         }

@@ -123,6 +123,57 @@ class LongValueBlocksTest {
         assertThat(ofTexts).isBetween(5L, 3 * 47L);
     }
 
+    /// The last statement reads one side of its join by an index, which the gateway does for the tasks.
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            quoteCharacter = '"',
+            value = {
+                "10; SELECT p.id, p.body FROM page p JOIN team t ON t.id = p.team WHERE t.name = 'team 3'",
+                "10; SELECT max(md5(p.body)) FROM page p JOIN team t ON t.id = p.team WHERE t.name = 'team 3'",
+                "5; SELECT p.id, p.body FROM page p JOIN team t ON t.id = p.team ORDER BY p.rank LIMIT 5",
+                "0; SELECT count(p.body), sum(octet_length(p.body)) FROM page p JOIN team t ON t.id = p.team",
+                "10; SELECT p.id, p.body FROM page p JOIN page q ON q.rank = p.rank JOIN team t ON t.id = q.team WHERE t.name = 'team 3'",
+                "5; SELECT p.id, p.body FROM page p JOIN team t ON t.id = p.team WHERE t.name = 'team 3' AND p.id <= 100",
+            })
+    void stagesReadOnlyTheTextsThatTheResultNeeds(int texts, String query) {
+        List<Object[]> expected = stores.run(client, query);
+        stores.run(client, "SET distributed_queries = on");
+        try {
+            assertThat(stores.run(client, "EXPLAIN ANALYZE " + query))
+                    .map(row -> (String) row[0])
+                    .anyMatch(line -> line.contains("Gather Stages"))
+                    .anyMatch(line -> line.contains("Tasks: "));
+            long failures = stores.counted("quorate_sql_stage_failures_total");
+
+            assertThat(stores.run(client, query)).containsExactlyInAnyOrderElementsOf(expected);
+            assertThat(piecesRead(query)).isEqualTo(texts);
+            assertThat(stores.counted("quorate_sql_stage_failures_total")).isEqualTo(failures);
+        } finally {
+            stores.run(client, "RESET distributed_queries");
+        }
+    }
+
+    /// A piece has 256 KiB, so each text has one, and the file has 25.
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            value = {
+                "200; SELECT substr(body, 1, 100) FROM page",
+                "10; SELECT left(body, 100), substr(body, 200, 100) FROM page WHERE team = 3",
+                "1; SELECT substring(data FROM 3000000 FOR 65536) FROM file",
+                "2; SELECT substring(data FROM 262000 FOR 1000) FROM file",
+            })
+    void aRangeReadsEachOfItsPiecesOnce(int pieces, String query) {
+        assertThat(piecesRead(query)).isEqualTo(pieces);
+    }
+
+    /// Counts the values that the stores read for a query and that are as long as a piece.
+    private int piecesRead(String query) {
+        stores.count(client, query);
+        return stores.longValuesRead();
+    }
+
     private long blocksOf(String statement) {
         return explained(statement, Set.of("Block Cache Hits", "Disk Reads"));
     }
