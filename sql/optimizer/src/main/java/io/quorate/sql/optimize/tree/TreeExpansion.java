@@ -204,10 +204,11 @@ public final class TreeExpansion {
                             expandSubqueries(policy)));
         }
         // A subquery is expanded once, above the union, so that all members share its plan and its
-        // result.
+        // result. A correlated condition stays there too, where decorrelation looks for it.
         if (rel instanceof Rel.Filter(Rel.Scan scan, Expr condition)
                 && scan.tree() != null
-                && !Exprs.containsSubquery(condition)) {
+                && !Exprs.containsSubquery(condition)
+                && !Exprs.any(condition, Expr.Correlated.class::isInstance)) {
             return union(scan, scan.tree(), KnownConditions.and(conditions, condition), condition);
         }
         List<Rel> inputs = new ArrayList<>();
