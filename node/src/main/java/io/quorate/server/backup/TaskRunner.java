@@ -88,8 +88,9 @@ final class TaskRunner implements AutoCloseable {
         local.close();
     }
 
+    /// Whether tasks are offered to the nodes. That takes a job, which `restore --check` does not have.
     boolean isDistributed() {
-        return storage.isRemote();
+        return listing != null && storage.isRemote();
     }
 
     /// Begins the next phase of the job.
