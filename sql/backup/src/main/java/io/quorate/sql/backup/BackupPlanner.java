@@ -71,6 +71,7 @@ record BackupPlanner(
     }
 
     /// An index that appears after `since` is new, since a bulk load writes its rows long before the catalog names them.
+    /// That includes one that returns by FLASHBACK, which a concurrent full backup in between lacks.
     private List<BackupService.Span> spans(Timestamp since, Timestamp until, boolean isFull) {
         SortedMap<ByteSlice, Boolean> isNew = new TreeMap<>();
         isNew.put(BackupService.CATALOG.start(), isFull);
@@ -82,10 +83,14 @@ record BackupPlanner(
         for (Timestamp change : schemaChanges(since, until)) {
             Catalog before = catalog;
             catalog = catalogAt(change, before);
-            Keys.ofLargeObjects(catalog).forEach(prefix -> isNew.putIfAbsent(prefix, true));
+            addNew(Keys.ofLargeObjects(catalog), Keys.ofLargeObjects(before), isNew);
             for (TableDescriptor table : catalog.tables()) {
-                if (!table.equals(before.table(table.oid()))) {
-                    Keys.prefixesOf(table).forEach(prefix -> isNew.putIfAbsent(prefix, true));
+                TableDescriptor old = before.table(table.oid());
+                if (!table.equals(old)) {
+                    addNew(
+                            Keys.prefixesOf(table),
+                            old == null ? List.of() : Keys.prefixesOf(old),
+                            isNew);
                 }
             }
         }
@@ -93,6 +98,13 @@ record BackupPlanner(
                 .map(each ->
                         new BackupService.Span(KeyRange.prefix(each.getKey()), each.getValue()))
                 .toList();
+    }
+
+    private static void addNew(
+            List<ByteSlice> now, List<ByteSlice> before, SortedMap<ByteSlice, Boolean> isNew) {
+        now.stream()
+                .filter(prefix -> !before.contains(prefix))
+                .forEach(prefix -> isNew.put(prefix, true));
     }
 
     /// The first snapshot that sees each change, ascending. Snapshots, and so the points of a restore, are even.

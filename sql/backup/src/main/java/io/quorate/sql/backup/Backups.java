@@ -97,8 +97,10 @@ public final class Backups implements BackupService {
     public Plan begin(long backup, @Nullable Point parent, long holdMillis) {
         requireNoRestore();
         Plan plan = planner.begin(backup, parent, holdMillis);
-        Events.info(
-                env, "backup", (parent == null ? "a full" : "an incremental") + " backup began");
+        // An event for each minute's incremental backup would displace all other events.
+        if (parent == null) {
+            Events.info(env, "backup", "a full backup began");
+        }
         return plan;
     }
 
@@ -136,13 +138,7 @@ public final class Backups implements BackupService {
 
     @Override
     public void release(long backup) {
-        own.run(transaction -> {
-            Hold hold = Hold.row(backup).read(transaction);
-            long now = transaction.start().millis();
-            if (hold != null && hold.untilMillis() > now) {
-                Hold.row(backup).write(transaction, new Hold(hold.at(), now));
-            }
-        });
+        own.run(transaction -> Hold.release(transaction, backup));
     }
 
     @Override
