@@ -123,7 +123,9 @@ class UpgradeTest {
                 readsAsRecorded(FIRST, cluster, 1);
                 enforcesConstraints(connection);
                 writes(connection);
+                repairsIndexWithDuplicates(connection);
             }
+            checksDatabases(cluster);
         }
     }
 
