@@ -58,10 +58,9 @@ record ExportState(
         files.storage().write(files.folder(), BackupStorage.CHECKPOINT, ByteSlice.EMPTY);
     }
 
-    /// The checkpoint of the newest backup; null if that is finished or overtaken, or has no readable one.
-    static @Nullable Saved find(BackupLocation location) throws IOException {
+    /// The checkpoint in the last of some folders; null if that is finished or overtaken, or has no readable one.
+    static @Nullable Saved find(BackupLocation location, List<Folder> folders) throws IOException {
         BackupStorage storage = location.storage();
-        List<Folder> folders = storage.folders();
         if (folders.isEmpty()) {
             return null;
         }

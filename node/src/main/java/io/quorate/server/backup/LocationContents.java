@@ -1,5 +1,6 @@
 package io.quorate.server.backup;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.server.backup.encryption.BackupKeys;
@@ -14,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The finished backups of a location, and the clusters that they come from.
@@ -21,34 +23,83 @@ import org.jspecify.annotations.Nullable;
 /// A manifest names its cluster. If it does not, the backup is a cluster's own only while that
 /// cluster remembers it, or another backup of its chain.
 ///
-/// @param entries oldest first
-record LocationContents(BackupLocation location, List<Entry> entries) {
+/// @param folders also the unfinished ones, in ascending order
+/// @param entries for each finished folder
+record LocationContents(BackupLocation location, List<Folder> folders, List<Entry> entries) {
+    /// @param backup null if it cannot be restored with the location's keys
+    /// @param problem why there is no `backup`
     /// @param manifest null if it is unreadable
-    /// @param problem null if the manifest is readable
-    record Entry(Folder folder, @Nullable Manifest manifest, @Nullable QuorateException problem) {
+    record Entry(
+            Folder folder,
+            @Nullable StoredBackup backup,
+            @Nullable QuorateException problem,
+            @Nullable Manifest manifest) {
+        /// Returns the backup, or throws its problem.
+        StoredBackup open() {
+            if (backup == null) {
+                throw Check.present(problem, "an unreadable backup has a problem");
+            }
+            return backup;
+        }
+
         boolean lacksKey() {
-            return problem != null && problem.code() != ErrorCode.DATA_CORRUPTED;
+            return manifest == null
+                    && problem != null
+                    && problem.code() != ErrorCode.DATA_CORRUPTED;
         }
     }
 
     /// Reads all manifests. With keys it also reads unencrypted ones, of the time before a location was encrypted.
     static LocationContents read(BackupLocation location) throws IOException {
-        BackupDirectory directory = new BackupDirectory(location);
-        BackupDirectory plain =
-                new BackupDirectory(new BackupLocation(location.storage(), BackupKeys.NONE));
+        return read(location, 0, _ -> true);
+    }
+
+    /// Reads the manifests of the wanted folders from a number on.
+    static LocationContents read(BackupLocation location, int from, Predicate<Folder> isWanted)
+            throws IOException {
+        List<Folder> folders = location.storage().folders(from, isWanted);
         List<Entry> entries = new ArrayList<>();
-        for (Folder folder : directory.finished()) {
-            List<QuorateException> problems = new ArrayList<>();
-            StoredBackup backup = directory.openIfReadable(folder, problems::add);
-            if (backup == null && !location.keys().isEmpty()) {
-                backup = plain.openIfReadable(folder, _ -> {});
+        for (Folder folder : folders) {
+            if (folder.isFinished()) {
+                entries.add(entryOf(location, folder));
             }
-            entries.add(
-                    backup == null
-                            ? new Entry(folder, null, problems.getFirst())
-                            : new Entry(folder, backup.manifest(), null));
         }
-        return new LocationContents(location, entries);
+        return new LocationContents(location, folders, entries);
+    }
+
+    private static Entry entryOf(BackupLocation location, Folder folder) throws IOException {
+        try {
+            StoredBackup backup = location.open(folder);
+            return new Entry(folder, backup, null, backup.manifest());
+        } catch (QuorateException problem) {
+            Manifest plain =
+                    location.keys().isEmpty()
+                            ? null
+                            : entryOf(
+                                            new BackupLocation(location.storage(), BackupKeys.NONE),
+                                            folder)
+                                    .manifest();
+            return new Entry(folder, null, problem, plain);
+        }
+    }
+
+    LocationContents without(Folder folder) {
+        return new LocationContents(
+                location,
+                folders,
+                entries.stream().filter(entry -> !entry.folder().equals(folder)).toList());
+    }
+
+    List<Folder> folders(Folder.Kind kind) {
+        return folders.stream().filter(folder -> folder.kind() == kind).toList();
+    }
+
+    /// Returns the backups of a kind that the location's keys can restore.
+    List<StoredBackup> readable(Folder.Kind kind) {
+        return entries.stream()
+                .filter(entry -> entry.backup() != null && entry.folder().kind() == kind)
+                .map(Entry::open)
+                .toList();
     }
 
     /// Asks a cluster about these backups. Returns null if the node's release has no such call.
@@ -186,7 +237,7 @@ record LocationContents(BackupLocation location, List<Entry> entries) {
                 || manifest.nextId() >= previous.nextId();
     }
 
-    private List<Manifest> manifests() {
+    List<Manifest> manifests() {
         return entries.stream().map(Entry::manifest).filter(Objects::nonNull).toList();
     }
 

@@ -29,10 +29,10 @@ import org.jspecify.annotations.Nullable;
 /// touched. Tasks merge the chain, so the regions get each row once.
 ///
 /// [#runPart] restores one database or table into a live cluster instead.
+@SuppressWarnings("try") // a marker is only held
 public final class RestoreJob {
 
     private final JobContext context;
-    private final BackupDirectory directory;
     private final BackupLocation location;
     private final boolean liftsRules;
 
@@ -41,30 +41,32 @@ public final class RestoreJob {
     public RestoreJob(JobContext context, BackupLocation location, boolean liftsRules) {
         this.liftsRules = liftsRules;
         this.context = context;
-        this.directory = new BackupDirectory(location);
         this.location = location;
     }
 
     /// The timestamp that a restore to this time uses. Throws if the oracle's time was not the wall time then.
     public Timestamp timestampOf(Instant time) throws IOException {
-        return directory.timestampOf(time);
+        return BackupChains.read(location).timestampOf(time);
     }
 
     /// Verifies what a restore would read, without a cluster.
     ///
     /// @param at an even timestamp; null for that of the newest backup
     public void check(@Nullable Timestamp at) throws IOException {
-        try (TaskRunner runner = new TaskRunner(context, location)) {
-            verify(chainAt(at, true), runner);
+        try (RestoreMarker marker = new RestoreMarker(context, location.storage());
+                TaskRunner runner = new TaskRunner(context, location)) {
+            LocationContents contents = LocationContents.read(location);
+            verify(chainAt(contents, at, true), runner);
+            context.output().accept(new BackupChains(contents).coverage());
         }
-        context.output().accept(directory.coverage());
     }
 
     /// @param at as for [#check]
     public void run(@Nullable Timestamp at) throws IOException {
         long began = context.clock().nanos();
-        BackupDirectory.Chain chain = chainAt(at, false);
-        try (TaskRunner runner = new TaskRunner(context, location)) {
+        try (RestoreMarker marker = new RestoreMarker(context, location.storage());
+                TaskRunner runner = new TaskRunner(context, location)) {
+            BackupChains.Chain chain = chainAt(LocationContents.read(location), at, false);
             // The nodes can help only with a remote storage.
             boolean isRemote = location.storage().isRemote();
             if (!isRemote) {
@@ -81,7 +83,7 @@ public final class RestoreJob {
                                     if (isRemote) {
                                         verify(chain, runner);
                                     }
-                                    return restore(chain, link, runner);
+                                    return restore(chain, link, runner, marker);
                                 });
                 reportComplete(runner, records, began);
             }
@@ -89,9 +91,12 @@ public final class RestoreJob {
     }
 
     /// Returns the number of records.
-    private long restore(BackupDirectory.Chain chain, ClusterLink link, TaskRunner runner)
+    private long restore(
+            BackupChains.Chain chain, ClusterLink link, TaskRunner runner, RestoreMarker marker)
             throws IOException {
-        BackupService.Point point = new BackupService.Point(chain.last().id(), chain.at());
+        // A resumed restore may read a merged backup instead of its sources.
+        long origin = chain.last().cluster() == 0 ? chain.last().id() : chain.last().cluster();
+        BackupService.Point point = new BackupService.Point(origin, chain.at());
         VersionPage catalog = placeable(catalog(chain), link);
         NavigableMap<ByteSlice, ByteSlice> prefixes = new TreeMap<>();
         runner.exchange();
@@ -124,6 +129,7 @@ public final class RestoreJob {
             }
             return records;
         } catch (IOException | RuntimeException failure) {
+            marker.keep();
             context.output()
                     .accept(
                             "the restore did not finish; run it again with --time "
@@ -142,8 +148,18 @@ public final class RestoreJob {
             PartialRestore.@Nullable Parts parts,
             long id)
             throws IOException {
+        try (RestoreMarker marker = new RestoreMarker(context, location.storage())) {
+            runPart(chainAt(LocationContents.read(location), at, false), selection, parts, id);
+        }
+    }
+
+    private void runPart(
+            BackupChains.Chain chain,
+            PartialRestore.Selection selection,
+            PartialRestore.@Nullable Parts parts,
+            long id)
+            throws IOException {
         long began = context.clock().nanos();
-        BackupDirectory.Chain chain = chainAt(at, false);
         PartialRestore.Request request =
                 new PartialRestore.Request(id, chain.at(), selection, catalog(chain), parts);
         StringJoiner part =
@@ -165,7 +181,7 @@ public final class RestoreJob {
 
     /// Returns the number of records.
     private long restorePart(
-            BackupDirectory.Chain chain,
+            BackupChains.Chain chain,
             PartialRestore.Request asked,
             ClusterLink link,
             TaskRunner runner)
@@ -237,9 +253,16 @@ public final class RestoreJob {
                                 Progress.seconds(context.clock().nanos() - beganNanos)));
     }
 
-    private BackupDirectory.Chain chainAt(@Nullable Timestamp at, boolean isCheck)
-            throws IOException {
-        BackupDirectory.Chain chain = at == null ? latest(isCheck) : directory.covering(at);
+    private BackupChains.Chain chainAt(
+            LocationContents contents, @Nullable Timestamp at, boolean isCheck) throws IOException {
+        BackupChains.Chain chain =
+                BackupChains.preferIntact(
+                        contents,
+                        chains ->
+                                at == null
+                                        ? latest(contents, chains, isCheck)
+                                        : chains.covering(at),
+                        context.output());
         if (chain.at().millis() - context.clock().wallMillis() > ClockOffsets.ORACLE_MILLIS_MAX) {
             context.output()
                     .accept(
@@ -252,9 +275,9 @@ public final class RestoreJob {
     }
 
     /// @param isCheck whether the chain is only verified, so that doubt about its cluster does no harm
-    private BackupDirectory.Chain latest(boolean isCheck) throws IOException {
-        BackupDirectory.Chain chain = directory.latest();
-        LocationContents contents = LocationContents.read(location);
+    private BackupChains.Chain latest(
+            LocationContents contents, BackupChains chains, boolean isCheck) {
+        BackupChains.Chain chain = chains.latest();
         contents.requireOneCluster();
         if (!isCheck && contents.mayBeMixed()) {
             throw new QuorateException(
@@ -263,7 +286,7 @@ public final class RestoreJob {
                                     + location.storage()
                                     + " do not name their cluster, and may come from more than one cluster")
                     .withHint(
-                            directory.coverage()
+                            chains.coverage()
                                     + " If only one cluster has written there, restore the newest with --time "
                                     + Progress.time(chain.at())
                                     + ".");
@@ -271,7 +294,7 @@ public final class RestoreJob {
         return chain;
     }
 
-    private void verify(BackupDirectory.Chain chain, TaskRunner runner) throws IOException {
+    private void verify(BackupChains.Chain chain, TaskRunner runner) throws IOException {
         Verification.run(chain.backups(), runner, Long.MAX_VALUE, 0);
         for (StoredBackup backup : chain.backups()) {
             context.output()
@@ -284,7 +307,7 @@ public final class RestoreJob {
         }
     }
 
-    private static VersionPage catalog(BackupDirectory.Chain chain) throws IOException {
+    private static VersionPage catalog(BackupChains.Chain chain) throws IOException {
         VersionPage.Builder page = new VersionPage.Builder();
         List<PageReader> readers = new ArrayList<>();
         for (StoredBackup backup : chain.backups()) {

@@ -13,7 +13,22 @@ final class Verification {
     private static final long TASK_BYTES = 16 << 20;
     private static final int TASK_BLOCKS_MAX = 128;
 
+    /// How much of a chain in a directory [#sample] reads.
+    private static final long SAMPLE_BYTES = 256 << 20;
+
     private Verification() {}
+
+    /// Checks the sizes of all files, and a sample of their bytes unless those would have to be downloaded.
+    static void sample(BackupChains.Chain chain, JobContext context, BackupLocation location)
+            throws IOException {
+        try (TaskRunner runner = new TaskRunner(context, location)) {
+            run(
+                    chain.backups(),
+                    runner,
+                    location.storage().isRemote() ? 0 : SAMPLE_BYTES,
+                    context.random().nextLong());
+        }
+    }
 
     /// Throws DATA_CORRUPTED unless all files have their sizes, and the bytes that are read are as they were written.
     ///

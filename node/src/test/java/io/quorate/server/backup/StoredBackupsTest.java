@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.MachineClock;
 import io.quorate.common.env.MachineRandom;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.VersionPage;
@@ -59,7 +60,7 @@ final class StoredBackupsTest {
     @Test
     void aBackupWithoutAClockHistoryRestoresOnlyToItsOwnTime() throws IOException {
         StoredBackup newest = write(location(), write(location(), null, 1, 1), 3, 1);
-        BackupDirectory directory = new BackupDirectory(location());
+        BackupChains directory = BackupChains.read(location());
 
         assertThat(directory.timestampOf(Instant.ofEpochSecond(180)))
                 .isEqualTo(newest.manifest().at());
@@ -92,8 +93,8 @@ final class StoredBackupsTest {
 
     @Test
     void equalPagesAreStoredDifferentlyAndDecryptOnlyInTheirPlace() throws IOException {
-        BackupDirectory directory = new BackupDirectory(location(OLD_KEY));
-        BackupFiles one = directory.create(true, 1, random);
+        BackupFiles one =
+                new BackupDirectory(location(OLD_KEY), 0).create(Folder.Kind.FULL, 1, 1, random);
         DataFile first = newFile(one, 1);
         DataFile second = newFile(one, 2);
         // The file of a repeated task.
@@ -146,7 +147,7 @@ final class StoredBackupsTest {
         assertThat(keysOf(full)).hasSize(9).isSorted();
         lastId = full.manifest().id();
         write(location(OLD_KEY), full, 2, 2);
-        BackupDirectory.Chain chain = new BackupDirectory(location(OLD_KEY)).latest();
+        BackupChains.Chain chain = BackupChains.read(location(OLD_KEY)).latest();
         List<PageReader> readers = new ArrayList<>();
         for (StoredBackup backup : chain.backups()) {
             readers.add(new PageReader(backup.files(), backup.manifest().blocks(), _ -> true));
@@ -226,7 +227,7 @@ final class StoredBackupsTest {
                 Timestamp at = backup.manifest().at();
                 if (at.millis() >= oldestMillis) {
                     assertThat(
-                                    new BackupDirectory(location)
+                                    BackupChains.read(location)
                                             .covering(at)
                                             .backups()
                                             .getFirst()
@@ -255,9 +256,10 @@ final class StoredBackupsTest {
         }
         List<String> output = new ArrayList<>();
         Origin origin = new Origin(OWN, List.of(remembered.manifest().id()));
-        Retention.apply(location, _ -> null, Duration.ofMillis(1), _ -> {});
+        Retention.apply(location, _ -> null, Duration.ofMillis(1), new MachineClock(), _ -> {});
         assertThat(location.storage().folders()).hasSize(9);
-        Retention.apply(location, _ -> origin, Duration.ofMillis(1), output::add);
+        Retention.apply(
+                location, _ -> origin, Duration.ofMillis(1), new MachineClock(), output::add);
         assertThat(location.storage().folders()).map(Folder::number).containsExactly(1, 2, 6, 8, 9);
         assertThat(output.getLast())
                 .endsWith("do not expire: 000001-full, 000002-full, 000006-full");
@@ -279,7 +281,7 @@ final class StoredBackupsTest {
     /// The cluster remembers all backups.
     private void retain(BackupLocation location, Duration period) throws IOException {
         Origin origin = new Origin(OWN, LongStream.rangeClosed(1, lastId).boxed().toList());
-        Retention.apply(location, _ -> origin, period, _ -> {});
+        Retention.apply(location, _ -> origin, period, new MachineClock(), _ -> {});
     }
 
     private BackupLocation location(String... keys) throws IOException {
@@ -292,7 +294,13 @@ final class StoredBackupsTest {
 
     private StoredBackup write(BackupLocation location, StoredBackup parent, int minute, int pages)
             throws IOException {
-        BackupFiles files = new BackupDirectory(location).create(parent == null, ++lastId, random);
+        BackupFiles files =
+                new BackupDirectory(location, 0)
+                        .create(
+                                parent == null ? Folder.Kind.FULL : Folder.Kind.INCREMENTAL,
+                                location.storage().folders().size() + 1,
+                                ++lastId,
+                                random);
         Timestamp at = Timestamp.of(60_000L * minute, 0);
         IndexWriter index = new IndexWriter(files, 4, List.of(), random);
         for (int first = 0; first < pages; first += 3) {

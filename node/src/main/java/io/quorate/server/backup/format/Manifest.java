@@ -88,6 +88,21 @@ public record Manifest(
         return parent == 0;
     }
 
+    /// Whether both backups name the same cluster, so that their timestamps lie on one history.
+    public boolean sharesHistory(Manifest other) {
+        return cluster != 0 && cluster == other.cluster;
+    }
+
+    /// Whether this backup has all changes from a full backup's timestamp up to its own.
+    public boolean overlaps(Manifest full) {
+        return sharesHistory(full) && !full.at.isBefore(since) && full.at.isBefore(at);
+    }
+
+    /// Whether this backup covers the timestamp after which a later one has the changes.
+    public boolean reaches(Manifest later) {
+        return sharesHistory(later) && later.since.isAfter(since) && !later.since.isAfter(at);
+    }
+
     public Block.Totals totals() {
         return Block.Totals.of(blocks);
     }

@@ -52,6 +52,19 @@ public record StoredBackup(BackupFiles files, Manifest manifest) {
         return files.path();
     }
 
+    public Folder.Kind kind() {
+        return files.folder().kind();
+    }
+
+    /// Whether this is a merged backup that has all versions of an incremental one.
+    public boolean replaces(StoredBackup other) {
+        return kind() == Folder.Kind.MERGED
+                && other.kind() == Folder.Kind.INCREMENTAL
+                && manifest.sharesHistory(other.manifest)
+                && !other.manifest.since().isBefore(manifest.since())
+                && !other.manifest.at().isAfter(manifest.at());
+    }
+
     /// The highest blocks that lie in one file with all their pages.
     public BlockCursor fileBlocks() {
         return new BlockCursor(files, manifest.blocks(), _ -> true, block -> block.level() > 1);

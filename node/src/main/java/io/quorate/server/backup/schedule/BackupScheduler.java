@@ -3,27 +3,34 @@ package io.quorate.server.backup.schedule;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
+import io.quorate.raftstore.internal.health.RecoveryPoint;
 import io.quorate.server.backup.NodeTasks;
+import io.quorate.server.backup.Taken;
+import io.quorate.server.backup.schedule.ScheduledRun.Outcome;
 import io.quorate.sql.internal.job.JobSource;
 import io.quorate.sql.internal.job.Jobs;
 import io.quorate.txn.internal.OwnTransactions;
 import io.quorate.txn.internal.StoredRecord;
 import io.quorate.txn.internal.TransactionManager;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiFunction;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A node's part in a [BackupSchedule]. The job scheduler gives each turn to one node, which names
-/// its run in the [ScheduleState] and stops once another run is named there. That only avoids
-/// double work: the storage stays consistent if two backups run at once.
+/// A node's part in a [BackupSchedule]. The job scheduler gives each [Duty] to one node, which names
+/// its run in the duty's [ScheduleState] and stops once another run is named there. That only avoids
+/// double work: the storage stays consistent if two runs overlap.
 public final class BackupScheduler implements JobSource, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(BackupScheduler.class);
 
     private static final long POLL_MILLIS_MAX = 10_000;
-    private static final long RETRY_MILLIS_MAX = 300_000;
     private static final long STOP_NANOS = 5_000_000_000L;
     private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -31,16 +38,19 @@ public final class BackupScheduler implements JobSource, AutoCloseable {
     private final OwnTransactions transactions;
     private final NodeTasks tasks;
     private final BackupSchedule schedule;
-    private final StoredRecord<ScheduleState> row;
-    private final long retryMillis;
     private final Runnable stop;
+
+    /// Until when this node leaves a duty to the others, by its monotonic clock.
+    private final Map<Duty, Long> pausedUntilNanos = new ConcurrentHashMap<>();
 
     /// The moment from which the age counts, by this node's monotonic clock. The age grows on without a cluster.
     private volatile long lastGoodNanos;
 
-    private volatile long pausedUntilNanos;
+    private volatile Taken lastGood = Taken.NONE;
 
-    private record Seen(ScheduleState state, long nowMillis) {}
+    /// @param newest the last good backup of the turns
+    /// @param nowMillis the oracle's time
+    private record Seen(ScheduleState state, Taken newest, long nowMillis) {}
 
     /// Starts at once.
     public BackupScheduler(
@@ -53,73 +63,82 @@ public final class BackupScheduler implements JobSource, AutoCloseable {
         this.transactions = new OwnTransactions(transactions);
         this.tasks = tasks;
         this.schedule = schedule;
-        row = ScheduleState.TABLE.row(schedule.name());
-        retryMillis = Math.min(RETRY_MILLIS_MAX, schedule.every().toMillis() / 4);
         lastGoodNanos = env.clock().nanos();
-        pausedUntilNanos = lastGoodNanos;
         env.metrics().counter(ScheduledRun.FINISHED);
         env.metrics().counter(ScheduledRun.FAILURES);
         env.metrics()
                 .gauge(
-                        "quorate_server_backup_age_seconds",
+                        RecoveryPoint.AGE,
                         () -> (env.clock().nanos() - lastGoodNanos) / 1_000_000_000);
-        env.metrics()
-                .gauge(
-                        "quorate_server_backup_interval_seconds",
-                        () -> schedule.every().toSeconds());
+        env.metrics().gauge(RecoveryPoint.TIMESTAMP, () -> lastGood.at().millis() / 1_000);
+        env.metrics().gauge(RecoveryPoint.INTERVAL, () -> schedule.every().toSeconds());
         tasks.allow(schedule.name(), schedule.location()::open);
         stop = jobs.schedule(this);
     }
 
     @Override
     public Duration interval() {
-        return Duration.ofMillis(Math.min(POLL_MILLIS_MAX, retryMillis));
+        return Duration.ofMillis(Math.min(POLL_MILLIS_MAX, Duty.TURN.retryMillis(schedule)));
+    }
+
+    @Override
+    public int parallelism() {
+        return Duty.values().length;
     }
 
     @Override
     public List<JobSource.Due> due() {
-        Seen seen = update((state, _) -> state);
-        return isDue(seen.state(), seen.nowMillis())
-                ? List.of(new JobSource.Due("backup " + schedule.name(), this::takeTurn))
-                : List.of();
+        List<JobSource.Due> due = new ArrayList<>();
+        for (Duty duty : Duty.values()) {
+            boolean isActive = duty == Duty.TURN || ClusterFeature.BACKUP_ORIGIN.isActive(env);
+            if (isActive && duty.isPartOf(schedule) && isDue(duty, update(duty, Seen::state))) {
+                due.add(new JobSource.Due(duty.lockName(schedule), () -> perform(duty)));
+            }
+        }
+        return due;
     }
 
-    private boolean isDue(ScheduleState state, long nowMillis) {
-        return env.clock().nanos() - pausedUntilNanos >= 0
-                && state.isDue(nowMillis, schedule.every());
+    /// A turn is due by the clock. The other duties follow the turns, so they wait for a good backup.
+    private boolean isDue(Duty duty, Seen seen) {
+        long nanos = env.clock().nanos();
+        long targetMillis = duty == Duty.TURN ? seen.nowMillis() : seen.newest().at().millis();
+        return nanos - pausedUntilNanos.getOrDefault(duty, nanos) >= 0
+                && seen.state().isDue(seen.nowMillis(), targetMillis, duty.periodMillis(schedule));
     }
 
-    private void takeTurn() {
+    private void perform(Duty duty) {
         long id = env.random().nextLong() | 1;
-        ScheduleState claimed =
-                update((state, now) -> isDue(state, now) ? state.busy(id, 0) : state).state();
-        if (claimed.runner() != id) {
+        Seen claimed =
+                update(duty, seen -> isDue(duty, seen) ? seen.state().busy(id, 0) : seen.state());
+        if (claimed.state().runner() != id) {
             return;
         }
-        ScheduledRun run = new ScheduledRun(env, tasks, schedule, id, claimed.last());
+        ScheduledRun run =
+                new ScheduledRun(
+                        env, tasks, schedule, duty, id, claimed.newest(), claimed.state().last());
         run.start();
         try {
-            supervise(run);
+            supervise(duty, run);
         } finally {
             run.cancel();
             // A run that hangs in the storage makes no further call to the node.
-            Cancellation.ignore(() -> run.succeeded().await(env, STOP_NANOS));
+            Cancellation.ignore(() -> run.outcome().await(env, STOP_NANOS));
         }
     }
 
-    /// Returns when the run's outcome is recorded, or this node has lost its turn.
-    private void supervise(ScheduledRun run) {
+    /// Returns when the run's outcome is recorded, or this node has lost the duty.
+    private void supervise(Duty duty, ScheduledRun run) {
         while (!Cancellation.isWanted()) {
-            Boolean succeeded = run.succeeded().await(env, interval().toNanos());
-            if (succeeded != null && !succeeded) {
+            Outcome outcome = run.outcome().await(env, interval().toNanos());
+            if (outcome == Outcome.FAILED) {
                 // The other nodes try first: the cause may be this node's disk or credentials.
-                pausedUntilNanos = env.clock().nanos() + 2 * retryMillis * NANOS_PER_MILLI;
+                pausedUntilNanos.put(
+                        duty,
+                        env.clock().nanos() + 2 * duty.retryMillis(schedule) * NANOS_PER_MILLI);
             }
             try {
-                Seen seen =
-                        update((state, now) ->
-                                reported(state.with(run.newest()), run, succeeded, now));
-                if (seen.state().runner() != run.id()) {
+                if (update(duty, seen -> reported(duty, seen, run, outcome)).state().runner()
+                        != run.id()) {
                     return;
                 }
             } catch (QuorateException failure) {
@@ -129,33 +148,47 @@ public final class BackupScheduler implements JobSource, AutoCloseable {
         }
     }
 
-    /// @param succeeded null while the run goes on
+    /// @param outcome null while the run goes on
     private ScheduleState reported(
-            ScheduleState state, ScheduledRun run, @Nullable Boolean succeeded, long nowMillis) {
-        if (state.runner() != run.id() || succeeded == null) {
+            Duty duty, Seen seen, ScheduledRun run, @Nullable Outcome outcome) {
+        ScheduleState state = seen.state().with(run.done());
+        if (state.runner() != run.id() || outcome == null) {
             return state;
         }
-        long period = schedule.every().toMillis();
-        long retryAtMillis =
-                run.isCancelledByUser()
-                        ? (nowMillis / period + 1) * period
-                        : nowMillis + retryMillis;
-        return state.busy(0, succeeded ? 0 : retryAtMillis);
+        long deferral = duty.deferralMillis(schedule);
+        return state.busy(
+                0,
+                switch (outcome) {
+                    case SUCCEEDED -> 0;
+                    case DEFERRED -> (seen.nowMillis() / deferral + 1) * deferral;
+                    case FAILED -> seen.nowMillis() + duty.retryMillis(schedule);
+                });
     }
 
-    /// @param change gets the state and the oracle's time
-    private Seen update(BiFunction<ScheduleState, Long, ScheduleState> change) {
+    private Seen update(Duty duty, Function<Seen, ScheduleState> change) {
         return transactions.call(transaction -> {
-            ScheduleState stored = row.read(transaction);
             long nowMillis = transaction.start().millis();
-            ScheduleState state =
-                    change.apply(
-                            stored == null ? ScheduleState.created(nowMillis) : stored, nowMillis);
-            lastGoodNanos = env.clock().nanos() - state.ageMillis(nowMillis) * NANOS_PER_MILLI;
-            if (!state.equals(stored)) {
+            ScheduleState created = ScheduleState.created(nowMillis);
+            StoredRecord<ScheduleState> row = ScheduleState.TABLE.row(duty.rowName(schedule));
+            ScheduleState stored = row.read(transaction);
+            ScheduleState before = Objects.requireNonNullElse(stored, created);
+            ScheduleState turns =
+                    duty == Duty.TURN
+                            ? before
+                            : Objects.requireNonNullElse(
+                                    ScheduleState.TABLE
+                                            .row(Duty.TURN.rowName(schedule))
+                                            .read(transaction),
+                                    created);
+            ScheduleState state = change.apply(new Seen(before, turns.last(), nowMillis));
+            if (duty == Duty.TURN) {
+                lastGoodNanos = env.clock().nanos() - state.ageMillis(nowMillis) * NANOS_PER_MILLI;
+                lastGood = state.last();
+            }
+            if (!state.equals(duty == Duty.TURN ? stored : before)) {
                 row.write(transaction, state);
             }
-            return new Seen(state, nowMillis);
+            return new Seen(state, turns.last(), nowMillis);
         });
     }
 

@@ -6,20 +6,22 @@ import io.quorate.common.env.Promise;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.event.Events;
+import io.quorate.common.version.ClusterFeature;
+import io.quorate.server.backup.BackupJob;
 import io.quorate.server.backup.BackupLocation;
-import io.quorate.server.backup.BackupRotation;
-import io.quorate.server.backup.BackupRotation.Taken;
+import io.quorate.server.backup.BackupUpkeep;
 import io.quorate.server.backup.JobContext;
 import io.quorate.server.backup.NodeTasks;
 import io.quorate.server.backup.OwnNode;
 import io.quorate.server.backup.Retention;
+import io.quorate.server.backup.Taken;
 import java.io.IOException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One turn of a schedule on this node, and the deletion of expired backups after it. It runs on platform threads,
+/// One run of a [Duty] on this node. It runs on platform threads,
 /// since compression and file writes would hold up the carriers that also run Raft.
 final class ScheduledRun {
     static final String FINISHED = "quorate_server_backups_total";
@@ -32,38 +34,52 @@ final class ScheduledRun {
     private final Env env;
     private final OwnNode node;
     private final BackupSchedule schedule;
+    private final Duty duty;
     private final long id;
+    private final Taken newest;
     private final Cancellation cancellation = new Cancellation();
-    private final Promise<Boolean> succeeded = new Promise<>();
-    private volatile Taken newest;
-    private volatile boolean isCancelledByUser;
+    private final Promise<Outcome> outcome = new Promise<>();
+    private volatile Taken done;
+
+    enum Outcome {
+        SUCCEEDED,
+
+        /// CANCEL JOB has ended the run, or a restore has kept it from deleting.
+        DEFERRED,
+        FAILED
+    }
 
     /// @param id not 0
-    /// @param previous the schedule's last good backup
-    ScheduledRun(Env env, NodeTasks tasks, BackupSchedule schedule, long id, Taken previous) {
+    /// @param newest the schedule's last good backup
+    /// @param done as in the duty's row
+    ScheduledRun(
+            Env env,
+            NodeTasks tasks,
+            BackupSchedule schedule,
+            Duty duty,
+            long id,
+            Taken newest,
+            Taken done) {
         this.env = env;
         node = tasks.ownNode(cancellation);
         this.schedule = schedule;
+        this.duty = duty;
         this.id = id;
-        newest = previous;
+        this.newest = newest;
+        this.done = done;
     }
 
     long id() {
         return id;
     }
 
-    /// The last good backup that this run knows. Final once [#succeeded] is done.
-    Taken newest() {
-        return newest;
+    /// The last backup that the duty has taken or seen to. Final once there is an [#outcome].
+    Taken done() {
+        return done;
     }
 
-    Promise<Boolean> succeeded() {
-        return succeeded;
-    }
-
-    /// Whether CANCEL JOB has ended it.
-    boolean isCancelledByUser() {
-        return isCancelledByUser;
+    Promise<Outcome> outcome() {
+        return outcome;
     }
 
     void start() {
@@ -74,13 +90,8 @@ final class ScheduledRun {
                             try {
                                 env.tasks().attempt("scheduled-backup", this::run);
                             } finally {
-                                if (!succeeded.isDone()) {
-                                    env.metrics().counter(FAILURES).increment();
-                                    Events.warning(
-                                            env,
-                                            "backup",
-                                            "a scheduled backup failed; see this node's log");
-                                    succeeded.complete(false);
+                                if (!outcome.isDone()) {
+                                    fail(Outcome.FAILED);
                                 }
                             }
                         });
@@ -93,35 +104,74 @@ final class ScheduledRun {
 
     private void run() {
         JobContext context =
-                JobContext.of(
-                        node,
-                        env.tasks(),
-                        env.clock(),
-                        env.random(),
-                        PARALLEL,
-                        ScheduledRun::report);
+                JobContext.of(node, env.tasks(), env.clock(), env.random(), PARALLEL, this::report);
         try (BackupLocation location = schedule.location().open()) {
-            BackupRotation rotation = new BackupRotation(context, location, env.random()::nextLong);
-            rotation.turn(
-                    schedule.every(),
-                    schedule.fullEvery(),
-                    backup -> {
-                        newest = backup;
-                        env.metrics().counter(FINISHED).increment();
-                        Events.info(env, "backup", "a scheduled backup is complete");
+            outcome.complete(
+                    switch (duty) {
+                        case TURN -> takeTurn(context, location);
+                        case RENEWAL -> renew(context, location);
+                        case MERGE -> {
+                            done =
+                                    new BackupUpkeep(context, location)
+                                            .merge(newest, done, schedule.mergeEvery());
+                            yield Outcome.SUCCEEDED;
+                        }
                     });
-            Duration retain = schedule.retain();
-            if (retain != null) {
-                Retention.apply(context, location, retain);
-            }
-            succeeded.complete(true);
         } catch (QuorateException failure) {
-            isCancelledByUser =
-                    failure.code() == ErrorCode.QUERY_CANCELED && !cancellation.isCancelled();
             logFailure(failure.message(), failure.hint());
+            if (failure.code() == ErrorCode.QUERY_CANCELED && !cancellation.isCancelled()) {
+                fail(Outcome.DEFERRED);
+            }
         } catch (IOException | IllegalArgumentException failure) {
             logFailure(failure.toString(), null);
         }
+    }
+
+    private Outcome takeTurn(JobContext context, BackupLocation location) throws IOException {
+        new BackupJob(context, location, env.random().nextLong())
+                .turn(
+                        newest,
+                        schedule.keepHistory(),
+                        schedule.fullEvery(),
+                        backup -> {
+                            done = backup;
+                            countBackup(backup.isFull());
+                        });
+        // Until the upgrade is complete, a turn is the only duty.
+        if (!ClusterFeature.BACKUP_ORIGIN.isActive(env)) {
+            retain(context, location);
+        }
+        return Outcome.SUCCEEDED;
+    }
+
+    private Outcome renew(JobContext context, BackupLocation location) throws IOException {
+        if (new BackupUpkeep(context, location)
+                .renew(newest, schedule.hasIncrementals() ? schedule.fullEvery() : null)) {
+            countBackup(true);
+        }
+        if (!retain(context, location)) {
+            return Outcome.DEFERRED;
+        }
+        done = newest;
+        return Outcome.SUCCEEDED;
+    }
+
+    private boolean retain(JobContext context, BackupLocation location) throws IOException {
+        Duration period = schedule.retain();
+        return period == null || Retention.apply(context, location, period);
+    }
+
+    private void countBackup(boolean isFull) {
+        env.metrics().counter(FINISHED).increment();
+        if (isFull) {
+            Events.info(env, "backup", "a scheduled full backup is complete");
+        }
+    }
+
+    private void fail(Outcome failure) {
+        env.metrics().counter(FAILURES).increment();
+        Events.warning(env, "backup", "a scheduled backup failed; see this node's log");
+        outcome.complete(failure);
     }
 
     private void logFailure(String reason, @Nullable String hint) {
@@ -131,9 +181,13 @@ final class ScheduledRun {
                 hint == null ? reason : reason + ". " + hint);
     }
 
-    private static void report(String line) {
+    private void report(String line) {
         if (line.startsWith(WARNING)) {
             log.warn("scheduled backup: {}", line.substring(WARNING.length()));
+            if (duty != Duty.TURN) {
+                Events.warning(
+                        env, "backup", "the stored backups need attention; see this node's log");
+            }
         } else {
             log.info("scheduled backup: {}", line);
         }

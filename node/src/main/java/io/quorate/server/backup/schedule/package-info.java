@@ -1,4 +1,4 @@
-/// Backups that the nodes take on a schedule. They agree through one row on which of them takes the next.
+/// Backups that the nodes take on a schedule. They agree through a row for each duty on which of them does it next.
 @NullMarked
 package io.quorate.server.backup.schedule;
 

@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -18,6 +19,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /// Backups in a directory. A folder is written under a name that ends in `.partial`, and renamed once all of it is durable.
 public final class DirectoryStorage implements BackupStorage {
@@ -44,19 +46,16 @@ public final class DirectoryStorage implements BackupStorage {
 
     /// Also creates the directory.
     @Override
-    public Closeable lock() throws IOException {
-        return disk.lock("LOCK");
+    public Closeable lock(Folder.Kind kind) throws IOException {
+        return disk.lock(kind.isSequential() ? "LOCK" : "LOCK-" + kind.label());
     }
 
     @Override
-    public List<Folder> folders() throws IOException {
-        if (Files.exists(root) && !Files.isDirectory(root)) {
-            throw new IOException(root + " is not a directory");
-        }
+    public List<Folder> folders(int from, Predicate<Folder> isWanted) throws IOException {
         List<Folder> folders = new ArrayList<>();
-        for (Path child : children(root)) {
-            Folder folder = Folder.named(String.valueOf(child.getFileName()));
-            if (folder != null) {
+        for (String name : names()) {
+            Folder folder = Folder.named(name);
+            if (folder != null && folder.number() >= from && isWanted.test(folder)) {
                 folders.add(folder);
             }
         }
@@ -79,6 +78,8 @@ public final class DirectoryStorage implements BackupStorage {
                     sizes.put(name, Files.size(file));
                 }
             }
+        } catch (NoSuchFileException _) {
+            // A deleted folder has no files, as in a bucket.
         }
         return sizes;
     }
@@ -104,8 +105,12 @@ public final class DirectoryStorage implements BackupStorage {
 
     /// Only its owner may read the folder: it holds all data and the password verifiers.
     @Override
-    public Folder create(boolean isFull, long id) throws IOException {
-        Folder folder = Folder.after(folders(), isFull, Folder.PARTIAL);
+    public Folder create(Folder.Kind kind, int number, long id) throws IOException {
+        String name =
+                kind.isSequential()
+                        ? Folder.digits(number) + "-" + kind.label()
+                        : Folder.withId(kind, number, id).name();
+        Folder folder = new Folder(name + Folder.PARTIAL, number, kind, false);
         PrivateFiles.createDirectory(path(folder));
         return folder;
     }
@@ -152,24 +157,42 @@ public final class DirectoryStorage implements BackupStorage {
             throw failure;
         }
         disk.syncDirectory("");
-        return new Folder(finished, folder.number(), true);
+        return new Folder(finished, folder.number(), folder.kind(), true);
+    }
+
+    /// Retention takes no lock, so another thread or process may delete the same folder at once.
+    @Override
+    public void delete(Folder folder) throws IOException {
+        String name = folder.isFinished() ? folder.name() + Folder.PARTIAL : folder.name();
+        try {
+            if (folder.isFinished()) {
+                disk.rename(folder.name(), name);
+                disk.syncDirectory("");
+            }
+            try (DirectoryStream<Path> files = Files.newDirectoryStream(root.resolve(name))) {
+                for (Path file : files) {
+                    Files.deleteIfExists(file);
+                }
+            }
+            Files.deleteIfExists(root.resolve(name));
+        } catch (NoSuchFileException _) {
+            // The folder is already gone.
+        }
     }
 
     @Override
-    public void delete(Folder folder) throws IOException {
-        String name = folder.name();
-        if (folder.isFinished()) {
-            name += Folder.PARTIAL;
-            disk.rename(folder.name(), name);
-            disk.syncDirectory("");
-        }
-        Path path = root.resolve(name);
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(path)) {
-            for (Path file : files) {
-                Files.delete(file);
-            }
-        }
-        Files.delete(path);
+    public List<String> markers() throws IOException {
+        return names().stream().filter(name -> name.startsWith(MARKER)).sorted().toList();
+    }
+
+    @Override
+    public void mark(String name) throws IOException {
+        Files.createFile(root.resolve(name));
+    }
+
+    @Override
+    public void unmark(String name) throws IOException {
+        Files.deleteIfExists(root.resolve(name));
     }
 
     @Override
@@ -184,11 +207,14 @@ public final class DirectoryStorage implements BackupStorage {
         return root.resolve(folder.name());
     }
 
-    private static List<Path> children(Path directory) throws IOException {
-        List<Path> children = new ArrayList<>();
-        try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
-            entries.forEach(children::add);
+    private List<String> names() throws IOException {
+        if (Files.exists(root) && !Files.isDirectory(root)) {
+            throw new IOException(root + " is not a directory");
         }
-        return children;
+        List<String> names = new ArrayList<>();
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(root)) {
+            entries.forEach(entry -> names.add(String.valueOf(entry.getFileName())));
+        }
+        return names;
     }
 }

@@ -128,8 +128,11 @@ final class S3Bucket implements AutoCloseable {
     }
 
     /// The first parts of the keys that contain a slash, without it.
-    List<String> folders() throws IOException {
-        ListObjectsV2Request request = listing("").delimiter("/").build();
+    ///
+    /// @param after the listing begins after this key; null for all
+    List<String> folders(@Nullable String after) throws IOException {
+        ListObjectsV2Request request =
+                listing("").delimiter("/").startAfter(after == null ? null : keyOf(after)).build();
         return call(
                 "list",
                 "",

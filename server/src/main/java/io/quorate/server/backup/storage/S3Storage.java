@@ -5,12 +5,12 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 
 /// Backups in an S3 bucket, which has neither locks nor renames. A folder's name ends with its backup's id, so no two
 /// backups write the same key, and a folder is finished once it has a manifest. Each file is one PUT: an interrupted
@@ -18,6 +18,9 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class S3Storage implements BackupStorage {
     /// The most that S3 lists or deletes in one request.
     private static final int PAGE_KEYS = 1_000;
+
+    /// The most by which the highest number of a folder exceeds the number at which a listing starts.
+    private static final int LEAD_MAX = 50_000;
 
     private final S3Address address;
     private final S3Bucket bucket;
@@ -46,17 +49,20 @@ public final class S3Storage implements BackupStorage {
     }
 
     @Override
-    public Closeable lock() {
+    public Closeable lock(Folder.Kind kind) {
         return () -> {};
     }
 
     /// Servers that keep objects in directories may list empty ones. Those are left out.
     @Override
-    public List<Folder> folders() throws IOException {
+    public List<Folder> folders(int from, Predicate<Folder> isWanted) throws IOException {
         List<Folder> folders = new ArrayList<>();
-        for (String name : bucket.folders()) {
+        // Names sort as text, in which 1000000 precedes 999999.
+        String start = Folder.digits(from);
+        boolean isInOrder = from > 0 && Folder.digits(from + LEAD_MAX).length() == start.length();
+        for (String name : bucket.folders(isInOrder ? start : null)) {
             Folder named = Folder.named(name);
-            if (named == null) {
+            if (named == null || named.number() < from || !isWanted.test(named)) {
                 continue;
             }
             if (named.isFinished()
@@ -64,7 +70,7 @@ public final class S3Storage implements BackupStorage {
                 finished.add(name);
                 folders.add(named);
             } else if (bucket.hasAny(key(named, ""))) {
-                folders.add(new Folder(name, named.number(), false));
+                folders.add(named.withFinished(false));
             }
         }
         Collections.sort(folders);
@@ -94,8 +100,8 @@ public final class S3Storage implements BackupStorage {
     }
 
     @Override
-    public Folder create(boolean isFull, long id) throws IOException {
-        return Folder.after(folders(), isFull, "-" + HexFormat.of().toHexDigits(id));
+    public Folder create(Folder.Kind kind, int number, long id) {
+        return Folder.withId(kind, number, id);
     }
 
     @Override
@@ -106,7 +112,7 @@ public final class S3Storage implements BackupStorage {
     @Override
     public Folder finish(Folder folder, ByteSlice manifest) throws IOException {
         write(folder, MANIFEST, manifest);
-        return new Folder(folder.name(), folder.number(), true);
+        return folder.withFinished(true);
     }
 
     @Override
@@ -114,6 +120,21 @@ public final class S3Storage implements BackupStorage {
         finished.remove(folder.name());
         bucket.delete(List.of(key(folder, MANIFEST)));
         bucket.deleteAll(key(folder, ""));
+    }
+
+    @Override
+    public List<String> markers() throws IOException {
+        return bucket.sizes(MARKER).keySet().stream().map(rest -> MARKER + rest).toList();
+    }
+
+    @Override
+    public void mark(String name) throws IOException {
+        bucket.put(name, ByteSlice.EMPTY);
+    }
+
+    @Override
+    public void unmark(String name) throws IOException {
+        bucket.delete(List.of(name));
     }
 
     @Override

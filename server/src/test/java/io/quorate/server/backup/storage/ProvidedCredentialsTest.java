@@ -75,7 +75,8 @@ final class ProvidedCredentialsTest {
                 };
         try (S3Bucket bucket = bucket(renewing)) {
             for (int i = 0; i < 2; i++) {
-                assertThatThrownBy(bucket::folders).hasMessageEndingWith("refused *** ***");
+                assertThatThrownBy(() -> bucket.folders(null))
+                        .hasMessageEndingWith("refused *** ***");
             }
         }
         assertThat(requests).containsExactly("s3 id1 session1", "s3 id2 session2");
@@ -88,12 +89,12 @@ final class ProvidedCredentialsTest {
                     throw new IllegalStateException("bad token " + TOKEN);
                 };
         try (S3Bucket bucket = bucket(failing)) {
-            assertThatThrownBy(bucket::folders)
+            assertThatThrownBy(() -> bucket.folders(null))
                     .isInstanceOf(IOException.class)
                     .hasMessageEndingWith("no AWS credentials: bad token ***");
         }
         try (S3Bucket bucket = bucket(() -> AwsSessionCredentials.create("id", "secret", "a\nb"))) {
-            assertThatThrownBy(bucket::folders).hasMessageContaining("not ASCII");
+            assertThatThrownBy(() -> bucket.folders(null)).hasMessageContaining("not ASCII");
         }
         assertThat(requests).isEmpty();
     }

@@ -13,6 +13,7 @@ import io.quorate.raftstore.internal.Diagnosis;
 import io.quorate.raftstore.internal.NodeHealth;
 import io.quorate.raftstore.internal.health.HealthJudgement;
 import io.quorate.raftstore.internal.health.HealthReport;
+import io.quorate.raftstore.internal.health.RecoveryPoint;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.ddl.recompute.ComputedDataJobs;
 import io.quorate.sql.ddl.region.TableReplicas;
@@ -110,7 +111,12 @@ final class NodeStatements {
         HealthJudgement judgement = new HealthJudgement(survey().facts(false));
         Cancellation.check();
         List<@Nullable Object[]> rows = new ArrayList<>();
-        for (HealthReport.Row row : judgement.report().rows()) {
+        List<HealthReport.Row> facts = new ArrayList<>(judgement.report().rows());
+        RecoveryPoint recoveryPoint = RecoveryPoint.of(env.metrics());
+        if (recoveryPoint != null) {
+            facts.add(recoveryPoint.row());
+        }
+        for (HealthReport.Row row : facts) {
             rows.add(
                     new @Nullable Object[] {
                         row.topic(), row.subject(), row.verdict(), row.detail()

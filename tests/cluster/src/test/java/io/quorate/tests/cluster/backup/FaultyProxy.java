@@ -6,13 +6,18 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// Relays connections to a port on loopback, and breaks some in the middle of a transfer.
 final class FaultyProxy implements AutoCloseable {
     private static final int CUT_AFTER_BYTES = 200_000;
+    private static final Pattern REQUEST = Pattern.compile("([A-Z]+ \\S+) HTTP/");
 
     /// How many more uploads and downloads are to break off.
     final AtomicInteger uploadsToCut = new AtomicInteger();
@@ -24,6 +29,9 @@ final class FaultyProxy implements AutoCloseable {
 
     final AtomicInteger manifestsHeld = new AtomicInteger();
     final AtomicLong downloadedBytes = new AtomicLong();
+
+    /// The method and target of each request.
+    final Queue<String> requests = new ConcurrentLinkedQueue<>();
 
     private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final int target;
@@ -62,6 +70,11 @@ final class FaultyProxy implements AutoCloseable {
             InputStream in = from.getInputStream();
             for (int count = in.read(buffer); count > 0; count = in.read(buffer)) {
                 bytes += count;
+                Matcher request =
+                        REQUEST.matcher(new String(buffer, 0, count, StandardCharsets.ISO_8859_1));
+                if (request.lookingAt()) {
+                    requests.add(request.group(1));
+                }
                 if (bytes > CUT_AFTER_BYTES
                         && cuts.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
                     return;

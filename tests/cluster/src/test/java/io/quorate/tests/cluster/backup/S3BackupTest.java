@@ -4,13 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.MachineRandom;
 import io.quorate.server.backup.BackupJob;
 import io.quorate.server.backup.BackupLocation;
 import io.quorate.server.backup.JdbcGateways;
 import io.quorate.server.backup.JobContext;
 import io.quorate.server.backup.RestoreJob;
 import io.quorate.server.backup.Retention;
+import io.quorate.server.backup.Taken;
 import io.quorate.server.backup.encryption.BackupKeys;
+import io.quorate.server.backup.format.BackupFiles;
+import io.quorate.server.backup.format.Manifest;
+import io.quorate.server.backup.format.StoredBackup;
 import io.quorate.server.backup.storage.Folder;
 import io.quorate.server.backup.storage.S3Address;
 import io.quorate.server.backup.storage.S3Credentials;
@@ -26,6 +31,7 @@ import io.quorate.tests.cluster.GrowingCluster;
 import io.quorate.tests.cluster.Sql;
 import io.quorate.tools.bank.cluster.FreePorts;
 import io.quorate.tools.bank.cluster.NodeProcesses;
+import io.quorate.tso.api.Timestamp;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -164,7 +170,11 @@ final class S3BackupTest {
         try (S3Storage storage = storage(2, CREDENTIALS)) {
             List<Folder> expected = new ArrayList<>();
             for (int count = 0; count < 7; count++) {
-                Folder folder = storage.create(count % 3 == 0, count);
+                Folder folder =
+                        storage.create(
+                                count % 3 == 0 ? Folder.Kind.FULL : Folder.Kind.INCREMENTAL,
+                                count + 1,
+                                count);
                 for (int file = 0; file < 5; file++) {
                     storage.write(folder, file + ".data", ByteSlice.utf8("x".repeat(file + 1)));
                 }
@@ -174,6 +184,7 @@ final class S3BackupTest {
                     .isEqualTo(expected)
                     .map(Folder::number)
                     .containsExactly(1, 2, 3, 4, 5, 6, 7);
+            assertThat(storage.folders(4, _ -> true)).isEqualTo(expected.subList(3, 7));
             Folder last = expected.removeLast();
             assertThat(storage.sizes(last)).hasSize(6).containsEntry("4.data", 5L);
             assertThat(storage.read(last, "manifest", 1, 2)).asString().isEqualTo("on");
@@ -184,7 +195,7 @@ final class S3BackupTest {
             assertThat(storage.folders()).isEqualTo(expected);
         }
         try (S3Storage storage = storage(1_000, CREDENTIALS)) {
-            Folder large = storage.create(true, 1);
+            Folder large = storage.create(Folder.Kind.FULL, 7, 1);
             for (int file = 0; file < 1_010; file++) {
                 storage.write(large, file + ".data", ByteSlice.utf8("x"));
             }
@@ -228,6 +239,68 @@ final class S3BackupTest {
     }
 
     @Test
+    void aTurnAfterAThousandBackupsMakesAtMostTenRequestsBesidesItsFiles() throws Exception {
+        try (LocalCluster source = start("source")) {
+            String url = listen(source);
+            Sql.execute(url, "CREATE TABLE t AS SELECT 1 AS n");
+            Taken first = turn(url, Taken.NONE, 3);
+            Taken newest;
+            try (S3Storage storage = storage(1_000, CREDENTIALS)) {
+                StoredBackup full =
+                        StoredBackup.open(storage, BackupKeys.NONE, storage.folders().getFirst());
+                Taken second = turn(url, first, 5);
+                newest = moveBehindEmptyBackups(storage, full.manifest(), second);
+            }
+            Sql.execute(url, "INSERT INTO t VALUES (2)");
+            proxy.requests.clear();
+            assertThat(turn(url, newest, 7).folder()).startsWith("001001-incremental");
+            assertThat(proxy.requests).anyMatch(request -> request.endsWith(".data"));
+            assertThat(proxy.requests)
+                    .filteredOn(request -> !request.endsWith(".data"))
+                    .hasSizeLessThanOrEqualTo(10);
+        }
+    }
+
+    /// Makes a backup without files the thousandth of its chain.
+    private static Taken moveBehindEmptyBackups(S3Storage storage, Manifest full, Taken last)
+            throws IOException {
+        storage.delete(Folder.named(last.folder()));
+        long parent = full.id();
+        Folder folder = null;
+        for (int number = 2; number <= 1_000; number++) {
+            long id = number == 1_000 ? last.id() : 1_000 + number;
+            Timestamp at = number == 1_000 ? last.at() : full.at();
+            folder = storage.create(Folder.Kind.INCREMENTAL, number, id);
+            StoredBackup.finish(
+                    new BackupFiles(storage, folder, full.format(), null),
+                    new Manifest(
+                            full.format(),
+                            id,
+                            parent,
+                            full.at(),
+                            at,
+                            full.nextId(),
+                            List.of(),
+                            null,
+                            full.cluster()),
+                    new MachineRandom());
+            parent = id;
+        }
+        return new Taken(last.id(), last.at(), folder.name());
+    }
+
+    /// With a new client, as a schedule opens one.
+    private Taken turn(String url, Taken previous, long id) throws IOException {
+        List<Taken> taken = new ArrayList<>();
+        try (BackupLocation location =
+                new BackupLocation(storage(1_000, CREDENTIALS), BackupKeys.NONE)) {
+            new BackupJob(context(url, _ -> {}), location, id)
+                    .turn(previous, Duration.ofHours(1), Duration.ofDays(1), taken::add);
+        }
+        return taken.getLast();
+    }
+
+    @Test
     @LongTier
     void refusedCredentialsAreNotRepeated() {
         Map<String, String> wrong =
@@ -263,6 +336,11 @@ final class S3BackupTest {
                     "a backup is taken", () -> metric(url, "backups_total").equals(List.of(1L)));
             assertThat(metric(url, "backup_failures_total")).containsExactly(0L);
             assertThat(metric(url, "backup_age_seconds")).hasSize(1);
+            Await.until(
+                    "the status has the recovery point",
+                    () ->
+                            GrowingCluster.command("status", "--json", "--url", url)
+                                    .matches("(?s).*backup_age_seconds\" : \\d.*"));
             node.destroy();
             Await.until("the node stops", () -> !node.isAlive());
         } finally {

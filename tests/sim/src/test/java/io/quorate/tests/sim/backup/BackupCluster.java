@@ -14,11 +14,13 @@ import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.region.SplitConfig;
 import io.quorate.server.backup.BackupJob;
 import io.quorate.server.backup.BackupLocation;
+import io.quorate.server.backup.BackupUpkeep;
 import io.quorate.server.backup.Gateways;
 import io.quorate.server.backup.JobContext;
 import io.quorate.server.backup.NodeTasks;
 import io.quorate.server.backup.RestoreJob;
 import io.quorate.server.backup.Retention;
+import io.quorate.server.backup.Taken;
 import io.quorate.server.backup.schedule.BackupSchedule;
 import io.quorate.server.backup.schedule.BackupScheduler;
 import io.quorate.sim.SimMachine;
@@ -90,6 +92,9 @@ public final class BackupCluster implements Gateways, AutoCloseable {
 
     /// Gives each node and the command their access to a bucket; null for backups in a directory.
     @Nullable IntFunction<BackupLocation> bucket;
+
+    /// The schedule that a node joins whenever it starts; null for none.
+    private @Nullable IntFunction<BackupSchedule> schedules;
 
     /// What the commands have printed.
     final List<String> output = new ArrayList<>();
@@ -182,9 +187,11 @@ public final class BackupCluster implements Gateways, AutoCloseable {
         started.accept(node, engine);
         node.transactions()
                 .collectGarbage(node.tso().meta()::currentNodes, garbage, engine.graveyard());
-        lives.put(
-                node.env().node(),
-                new Life(node, world.machine(node.env().node()).env(), engine, tasks));
+        Life life = new Life(node, world.machine(node.env().node()).env(), engine, tasks);
+        lives.put(node.env().node(), life);
+        if (schedules != null) {
+            join(life, schedules.apply(Cluster.NODES.indexOf(node.env().node())));
+        }
     }
 
     Cluster nodes() {
@@ -209,6 +216,18 @@ public final class BackupCluster implements Gateways, AutoCloseable {
         try {
             return new BackupJob(context(), location(directory), random.nextLong())
                     .run(isIncremental, keepHistory);
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    /// Takes a concurrent full backup, as a schedule does if its newest backup is later than the full one.
+    void takeConcurrentFull(Path directory, Taken newest) {
+        try {
+            assertThat(
+                            new BackupUpkeep(context(), location(directory))
+                                    .renew(newest, Duration.ofMillis(1)))
+                    .isTrue();
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
@@ -256,15 +275,34 @@ public final class BackupCluster implements Gateways, AutoCloseable {
     }
 
     BackupScheduler schedule(int gateway, BackupSchedule schedule) {
-        return on(
-                gateway,
-                life ->
-                        new BackupScheduler(
-                                life.node().env(),
-                                life.node().transactions(),
-                                life.engine().jobs(),
-                                life.tasks(),
-                                schedule));
+        return on(gateway, life -> join(life, schedule));
+    }
+
+    /// Gives each node its schedule, also after its restarts.
+    void scheduleForGood(IntFunction<BackupSchedule> scheduleOfNode) {
+        for (int node = 0; node < count(); node++) {
+            schedule(node, scheduleOfNode.apply(node));
+        }
+        schedules = scheduleOfNode;
+    }
+
+    private static BackupScheduler join(Life life, BackupSchedule schedule) {
+        return new BackupScheduler(
+                life.node().env(),
+                life.node().transactions(),
+                life.engine().jobs(),
+                life.tasks(),
+                schedule);
+    }
+
+    /// Returns the sentence of `restore --check` that names the covered times.
+    String coverage(Path directory, Timestamp verified) {
+        try {
+            new RestoreJob(context(), location(directory), false).check(verified);
+            return output.getLast();
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
     }
 
     Timestamp now() {

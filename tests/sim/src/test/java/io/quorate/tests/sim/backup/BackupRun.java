@@ -7,27 +7,38 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.server.backup.BackupLocation;
 import io.quorate.server.backup.encryption.BackupKeys;
+import io.quorate.server.backup.format.StoredBackup;
+import io.quorate.server.backup.schedule.BackupSchedule;
+import io.quorate.server.backup.storage.BackupStorage;
+import io.quorate.server.backup.storage.Folder;
 import io.quorate.sim.FaultKind;
 import io.quorate.sim.FaultPlan;
 import io.quorate.sim.Faults;
 import io.quorate.sim.SimRandom;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tso.api.Timestamp;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// One seed: a chain of backups is taken under faults while a bank runs and a client changes rows and schema. Restores
 /// to random times, also under faults, must equal what was recorded then.
+///
+/// The backups come from commands, or from a schedule that merges them, takes full ones beside them
+/// and expires them. Regions split and merge meanwhile, and a schedule's cluster also loses a disk.
 final class BackupRun {
     private static final int ACCOUNTS = 12;
     private static final int TELLERS = 2;
     private static final int RESTORES = 2;
+    private static final Duration FAULTY = Duration.ofSeconds(15);
     private static final String SWEPT = "quorate_region_swept_versions_total";
 
     private final BackupCluster source;
@@ -38,6 +49,9 @@ final class BackupRun {
     private final Set<String> begun = new TreeSet<>();
     private final Set<String> committed = new TreeSet<>();
     private boolean isOver;
+
+    /// How long a schedule keeps its backups; null if commands take them.
+    private @Nullable Duration retention;
 
     /// The state at a timestamp.
     ///
@@ -70,6 +84,22 @@ final class BackupRun {
         }
     }
 
+    static void runScheduled(long seed, Path directory) {
+        BackupRun run;
+        try (BackupCluster source = new BackupCluster(seed, 0)) {
+            run = new BackupRun(source, directory);
+            run.retention = Duration.ofSeconds(run.random.between(8, 16));
+            source.bucket =
+                    _ ->
+                            new BackupLocation(
+                                    new UnlockedStorage(directory, (_, _) -> {}), BackupKeys.NONE);
+            source.client(run::record);
+        }
+        for (int restore = 0; restore <= RESTORES; restore++) {
+            run.restore();
+        }
+    }
+
     private boolean record() {
         source.retry(() ->
                 source.sql(
@@ -80,11 +110,105 @@ CREATE TABLE ledger (number SERIAL PRIMARY KEY, name TEXT UNIQUE, payer INT, pay
 """
                                 .formatted(ACCOUNTS)));
         source.retry(() -> source.sql("ALTER TABLE account SPLIT AT (4), (8)"));
-        startFaults(source, Duration.ofSeconds(15));
         for (int teller = 0; teller < TELLERS; teller++) {
             source.world.env().tasks().start("teller", this::transfer);
         }
         Tasks.Task changer = source.world.env().tasks().start("changer", this::change);
+        if (retention != null) {
+            // The world ends in the middle of whatever the schedule does, as a lost cluster would.
+            followSchedule(retention);
+            return true;
+        }
+        takeBackups();
+        isOver = true;
+        changer.join();
+        return true;
+    }
+
+    /// Runs until merged backups have replaced their sources, and retention has deleted the first chain.
+    private void followSchedule(Duration retained) {
+        source.scheduleForGood(node ->
+                new BackupSchedule(
+                        UnlockedStorage.NAME,
+                        () -> source.bucket.apply(node),
+                        Duration.ofSeconds(1),
+                        Duration.ofSeconds(8),
+                        Duration.ofSeconds(4),
+                        retained));
+        startFaults(source, FAULTY);
+        source.sleep(FAULTY.plusSeconds(4));
+        await(() -> source.nodes().isOpen() && source.nodes().isWhole());
+        source.nodes().loseDisk(source.world.machine(Cluster.NODES.get(random.nextInt(3))));
+        await(() -> {
+            List<StoredBackup> stored = stored();
+            return source.nodes().everCounted("quorate_raftstore_snapshots_received_total") > 0
+                    && source.nodes().everCounted("quorate_region_merges_total") > 0
+                    && stored.stream().noneMatch(each -> each.files().folder().number() == 1)
+                    && stored.stream().anyMatch(each -> each.kind() == Folder.Kind.CONCURRENT_FULL)
+                    && stored.stream()
+                            .anyMatch(each ->
+                                    each.kind() == Folder.Kind.MERGED
+                                            && stored.stream().noneMatch(each::replaces));
+        });
+        await(() -> {
+            noteRetained(retained);
+            return covered().size() >= 3;
+        });
+    }
+
+    /// Notes the oldest time that retention has promised, and those of the backups after it.
+    private void noteRetained(Duration retained) {
+        List<StoredBackup> stored = stored();
+        Timestamp newest =
+                stored.stream()
+                        .filter(each -> each.kind().isSequential())
+                        .toList()
+                        .getLast()
+                        .manifest()
+                        .at();
+        // Faults may have outlasted the hold on the history, so that the schedule has started over.
+        Timestamp oldest =
+                stored.stream()
+                        .filter(each -> each.kind() == Folder.Kind.FULL)
+                        .map(each -> each.manifest().at())
+                        .reduce(
+                                Timestamp.of(newest.millis() - retained.toMillis() + 1, 0),
+                                Timestamp::max);
+        backups.clear();
+        backups.add(oldest);
+        stored.stream()
+                .map(each -> each.manifest().at())
+                .filter(at -> at.isAfter(oldest) && !at.isAfter(newest))
+                .sorted()
+                .forEach(backups::add);
+    }
+
+    private void await(BooleanSupplier condition) {
+        for (int polls = 0; !condition.getAsBoolean(); polls++) {
+            assertThat(polls)
+                    .as("polls of %s", stored().stream().map(StoredBackup::path).toList())
+                    .isLessThan(240);
+            source.sleep(Duration.ofMillis(500));
+        }
+    }
+
+    private List<StoredBackup> stored() {
+        try {
+            BackupStorage storage = source.bucket.apply(BackupCluster.COMMAND).storage();
+            List<StoredBackup> stored = new ArrayList<>();
+            for (Folder folder : storage.folders()) {
+                if (folder.isFinished()) {
+                    stored.add(StoredBackup.open(storage, BackupKeys.NONE, folder));
+                }
+            }
+            return stored;
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    private void takeBackups() {
+        startFaults(source, FAULTY);
         // An incremental backup must also follow the deletion of history beside its own.
         boolean hasFollowedExpiry = false;
         while (backups.size() < 3 || covered().size() < 5 || !hasFollowedExpiry) {
@@ -94,9 +218,6 @@ CREATE TABLE ledger (number SERIAL PRIMARY KEY, name TEXT UNIQUE, payer INT, pay
             hasFollowedExpiry |= !backups.isEmpty() && source.counted(SWEPT) > expired;
             backups.add(source.backup(directory, !backups.isEmpty(), Duration.ofHours(1)));
         }
-        isOver = true;
-        changer.join();
-        return true;
     }
 
     private void startFaults(BackupCluster cluster, Duration length) {
@@ -142,7 +263,7 @@ INSERT INTO ledger (name, payer, payee) VALUES ('%s', %1$d, %2$d); COMMIT\
                     source.sql(statement());
                 } catch (QuorateException error) {
                     // The statements are drawn without regard to the schema.
-                    if (!error.code().sqlState().matches("42.*|23505|55000")) {
+                    if (!error.code().sqlState().matches("42.*|23505|54000|55000")) {
                         BackupCluster.requirePassing(error);
                     }
                 }
@@ -169,7 +290,7 @@ INSERT INTO ledger (name, payer, payee) VALUES ('%s', %1$d, %2$d); COMMIT\
                                 random.chance(0.3) ? 400 : 10,
                                 from,
                                 from + random.nextInt(40));
-        return switch (random.nextInt(16)) {
+        return switch (random.nextInt(19)) {
             case 0, 1 ->
                     "CREATE TABLE %s (k INT PRIMARY KEY, v TEXT); INSERT INTO %1$s %s"
                             .formatted(table, rows);
@@ -190,6 +311,13 @@ INSERT INTO ledger (name, payer, payee) VALUES ('%s', %1$d, %2$d); COMMIT\
                     "ALTER TABLE %s ALTER k TYPE %s"
                             .formatted(table, random.chance(0.5) ? "BIGINT" : "INT");
             case 14 -> "CREATE TEMPORARY TABLE scratch AS " + rows;
+            case 15 ->
+                    "ALTER TABLE %s SPLIT AT (%d)"
+                            .formatted(random.chance(0.5) ? "account" : "ledger", from);
+            case 16 -> "FLASHBACK TABLE %s TO BEFORE DROP".formatted(table);
+            case 17 ->
+                    "UPDATE %s SET v = (SELECT string_agg(md5((n + %d)::text), '') FROM generate_series(1, 1200) n) WHERE k = (SELECT min(k) FROM %1$s)"
+                            .formatted(table, from);
             default -> (random.chance(0.7) ? "CREATE" : "DROP") + " ROLE r" + random.nextInt(3);
         };
     }

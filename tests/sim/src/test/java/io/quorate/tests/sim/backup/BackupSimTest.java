@@ -40,6 +40,12 @@ class BackupSimTest {
     }
 
     @Test
+    void aRestoreFromAScheduleToAnyRetainedTimeEqualsTheRecordedHistory() {
+        new SeedRunner(1, 100)
+                .run(seed -> BackupRun.runScheduled(seed, directory.resolve("seed-" + seed)));
+    }
+
+    @Test
     void historyIsKeptForASlowBackupAndTheNextOneOrItsLossIsReported() throws IOException {
         with(
                 0,

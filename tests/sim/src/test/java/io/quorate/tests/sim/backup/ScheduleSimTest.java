@@ -2,7 +2,11 @@ package io.quorate.tests.sim.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.VersionRange;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.server.backup.BackupLocation;
+import io.quorate.server.backup.Taken;
 import io.quorate.server.backup.encryption.BackupKeys;
 import io.quorate.server.backup.schedule.BackupSchedule;
 import io.quorate.server.backup.schedule.BackupScheduler;
@@ -12,6 +16,7 @@ import io.quorate.testing.LongTier;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
 import io.quorate.tests.sim.Cluster;
+import io.quorate.tso.api.Timestamp;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -52,7 +57,9 @@ final class ScheduleSimTest {
                     await(source, () -> source.counted(FINISHED) > 0);
                     source.sql("UPDATE t SET v = 2");
                     stop(source);
-                    assertThat(names()).containsExactly("000001-full", "000002-incremental");
+                    assertThat(names())
+                            .filteredOn(name -> !name.contains("concurrent"))
+                            .containsExactly("000001-full", "000002-incremental");
                     assertThat(source.counted(FAILURES)).isZero();
                 });
         with(
@@ -66,7 +73,167 @@ final class ScheduleSimTest {
                     target.restore(directory, null);
                     assertThat(target.sql(SUM)).containsExactly("100 200");
                     assertThat(target.counted(FINISHED)).isZero();
+                    assertThat(target.sql("SHOW HEALTH"))
+                            .contains(
+                                    "recovery point null null no scheduled backup is known to be complete");
                 });
+    }
+
+    @Test
+    void turnsGoOnBesideASlowFullBackupAndLeaveNoGap() {
+        List<Timestamp> times = new ArrayList<>();
+        with(
+                new BackupCluster(1, 0),
+                source -> {
+                    source.sql(FILL);
+                    AtomicBoolean isSlow = new AtomicBoolean(true);
+                    source.bucket =
+                            node ->
+                                    new BackupLocation(
+                                            new UnlockedStorage(directory, (_, _) -> {}) {
+                                                @Override
+                                                public Folder finish(
+                                                        Folder folder, ByteSlice manifest)
+                                                        throws IOException {
+                                                    while (folder.kind()
+                                                                    == Folder.Kind.CONCURRENT_FULL
+                                                            && isSlow.get()) {
+                                                        source.world
+                                                                .machine(Cluster.NODES.get(node))
+                                                                .env()
+                                                                .tasks()
+                                                                .sleepNanos(100_000_000);
+                                                    }
+                                                    return super.finish(folder, manifest);
+                                                }
+                                            },
+                                            BackupKeys.NONE);
+                    source.scheduleForGood(node -> merging(() -> source.bucket.apply(node)));
+                    await(source, () -> has(Folder.Kind.CONCURRENT_FULL, false));
+                    for (int turn = 1; turn <= 8; turn++) {
+                        source.sql("UPDATE t SET v = " + turn);
+                        times.add(source.now());
+                        source.sleep(EVERY);
+                        assertThat(recoveryPoint(source))
+                                .isLessThanOrEqualTo(2 * EVERY.toSeconds());
+                    }
+                    assertThat(has(Folder.Kind.MERGED, true)).isTrue();
+                    isSlow.set(false);
+                    await(source, () -> has(Folder.Kind.CONCURRENT_FULL, true));
+                    assertThat(source.counted(FAILURES)).isZero();
+                    assertThat(source.coverage(directory, times.get(2)))
+                            .matches("The backups cover \\S+ to \\S+");
+                    assertThat(source.output)
+                            .anyMatch(line -> line.matches(".*concurrent-full.* is intact.*"));
+                });
+        with(
+                new BackupCluster(2, 1),
+                target -> {
+                    target.restore(directory, times.get(2));
+                    assertThat(target.sql(SUM)).containsExactly("100 300");
+                });
+    }
+
+    /// The concurrent full backup lacks the table, which the incremental one around it has at both ends.
+    @Test
+    void aTableThatIsDroppedOnlyDuringAFullBackupIsRestored() {
+        with(
+                new BackupCluster(1, 0),
+                source -> {
+                    source.sql(FILL + "; ALTER SYSTEM SET history_retention = '1h'");
+                    Timestamp first = source.backup(directory, false, Duration.ofHours(1));
+                    source.sql("DROP TABLE t");
+                    source.takeConcurrentFull(
+                            directory,
+                            new Taken(1, Timestamp.of(first.millis() + 1, 0), "000001-full"));
+                    source.sql("FLASHBACK TABLE t TO BEFORE DROP");
+                    source.backup(directory, true, Duration.ZERO);
+                });
+        with(
+                new BackupCluster(2, 1),
+                target -> {
+                    target.restore(directory, null);
+                    assertThat(target.output)
+                            .anyMatch(line -> line.matches(".*concurrent-full.* is intact.*"));
+                    assertThat(target.sql(SUM)).containsExactly("100 0");
+                });
+    }
+
+    /// In a directory, so the three duties also need separate locks.
+    @Test
+    void aChainOfTheLastReleaseContinuesAfterTheUpgrade() {
+        int named = ClusterFeature.BACKUP_ORIGIN.since();
+        List<Timestamp> times = new ArrayList<>();
+        try (BackupCluster source =
+                new BackupCluster(1, 0, new VersionRange(named - 1, named - 1))) {
+            BackupSchedule schedule = merging(() -> BackupLocation.of(directory));
+            source.client(() -> {
+                source.sql(FILL);
+                schedulers.add(source.schedule(0, schedule));
+                await(source, () -> source.counted(FINISHED) > 0);
+                await(
+                        source,
+                        () ->
+                                folders().stream()
+                                                .filter(each ->
+                                                        each.kind() == Folder.Kind.FULL
+                                                                && each.isFinished())
+                                                .count()
+                                        > 1);
+                stop(source);
+                source.sleep(EVERY);
+                return true;
+            });
+            assertThat(folders()).allMatch(Folder::isSequential);
+            Cluster.NODES.forEach(node -> source.nodes().restartAs(node, VersionRange.SUPPORTED));
+            assertThat(source.world.runUntil(source.nodes()::isOpen, Duration.ofMinutes(1)))
+                    .isTrue();
+            List<String> before = names();
+            source.client(() -> {
+                source.retry(() -> source.sql("UPDATE t SET v = 1"));
+                times.add(source.now());
+                source.sql("UPDATE t SET v = 2");
+                schedulers.set(0, source.schedule(0, schedule));
+                await(
+                        source,
+                        () ->
+                                has(Folder.Kind.MERGED, true)
+                                        && has(Folder.Kind.CONCURRENT_FULL, true));
+                stop(source);
+                source.sleep(EVERY);
+                return true;
+            });
+            assertThat(names()).filteredOn(name -> name.matches("\\d+-full")).isSubsetOf(before);
+        }
+        with(
+                new BackupCluster(2, 1),
+                target -> {
+                    target.restore(directory, times.getFirst());
+                    assertThat(target.sql(SUM)).containsExactly("100 100");
+                });
+    }
+
+    private static BackupSchedule merging(BackupSchedule.Opener location) {
+        return new BackupSchedule(
+                UnlockedStorage.NAME,
+                location,
+                EVERY,
+                EVERY.multipliedBy(5),
+                EVERY.multipliedBy(3),
+                null);
+    }
+
+    private boolean has(Folder.Kind kind, boolean isFinished) {
+        return folders().stream()
+                .anyMatch(folder -> folder.kind() == kind && folder.isFinished() == isFinished);
+    }
+
+    /// In seconds, as SHOW HEALTH has it.
+    private static long recoveryPoint(BackupCluster cluster) {
+        return Long.parseLong(
+                cluster.sql("SHOW HEALTH")
+                        .getLast()
+                        .replaceFirst("recovery point null (\\d+) .*", "$1"));
     }
 
     @Test
@@ -153,7 +320,9 @@ final class ScheduleSimTest {
                             await(source, () -> source.counted(FAILURES) > 0);
                         }
                         stop(source);
-                        assertThat(folders()).allMatch(Folder::isFinished);
+                        assertThat(folders())
+                                .filteredOn(Folder::isSequential)
+                                .allMatch(Folder::isFinished);
                     });
             with(
                     new BackupCluster(seed, 1),
@@ -188,6 +357,7 @@ final class ScheduleSimTest {
                                                     BackupKeys.NONE),
                                     EVERY,
                                     EVERY.multipliedBy(5),
+                                    EVERY,
                                     EVERY)));
         }
     }

@@ -12,9 +12,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /// A directory without locks and renames, like a bucket, in which a test decides what happens before each access to a file.
-final class UnlockedStorage implements BackupStorage {
+class UnlockedStorage implements BackupStorage {
     static final String NAME = "bucket";
 
     private final Path root;
@@ -47,19 +48,15 @@ final class UnlockedStorage implements BackupStorage {
     }
 
     @Override
-    public Closeable lock() {
+    public Closeable lock(Folder.Kind kind) {
         return () -> {};
     }
 
     @Override
-    public List<Folder> folders() throws IOException {
+    public List<Folder> folders(int from, Predicate<Folder> isWanted) throws IOException {
         Files.createDirectories(root);
-        return directory.folders().stream()
-                .map(each ->
-                        new Folder(
-                                each.name(),
-                                each.number(),
-                                Files.exists(root.resolve(each.name(), MANIFEST))))
+        return directory.folders(from, isWanted).stream()
+                .map(each -> each.withFinished(Files.exists(root.resolve(each.name(), MANIFEST))))
                 .toList();
     }
 
@@ -80,12 +77,8 @@ final class UnlockedStorage implements BackupStorage {
     }
 
     @Override
-    public Folder create(boolean isFull, long id) throws IOException {
-        int number = folders().isEmpty() ? 1 : folders().getLast().number() + 1;
-        return new Folder(
-                "%06d-%s-%016x".formatted(number, isFull ? "full" : "incremental", id),
-                number,
-                false);
+    public Folder create(Folder.Kind kind, int number, long id) {
+        return Folder.withId(kind, number, id);
     }
 
     @Override
@@ -101,14 +94,28 @@ final class UnlockedStorage implements BackupStorage {
     @Override
     public Folder finish(Folder folder, ByteSlice manifest) throws IOException {
         write(folder, MANIFEST, manifest);
-        return new Folder(folder.name(), folder.number(), true);
+        return folder.withFinished(true);
     }
 
     @Override
     public void delete(Folder folder) throws IOException {
-        if (Files.exists(root.resolve(folder.name()))) {
-            directory.delete(folder);
-        }
+        directory.delete(folder);
+    }
+
+    @Override
+    public List<String> markers() throws IOException {
+        Files.createDirectories(root);
+        return directory.markers();
+    }
+
+    @Override
+    public void mark(String name) throws IOException {
+        directory.mark(name);
+    }
+
+    @Override
+    public void unmark(String name) throws IOException {
+        directory.unmark(name);
     }
 
     @Override
