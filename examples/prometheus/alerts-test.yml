@@ -74,12 +74,27 @@ tests:
     alert_rule_test:
       - eval_time: 125m
         alertname: QuorateBackupOverdue
-      - eval_time: 135m
+      - eval_time: 127m
         alertname: QuorateBackupOverdue
         exp_alerts:
           - exp_labels: {severity: warning, job: quorate}
             exp_annotations:
-              summary: No scheduled backup has succeeded for 2h 15m 0s
+              summary: A restore would lose the commits of the last 2h 7m 0s
+              description: The nodes' logs have the reason.
+
+  - name: full backups that fail beside good incremental ones
+    interval: 1m
+    input_series:
+      - {series: 'quorate_server_backup_failures_total{job="quorate", instance="n1"}', values: 0+1x40}
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: QuorateBackupFailing
+      - eval_time: 40m
+        alertname: QuorateBackupFailing
+        exp_alerts:
+          - exp_labels: {severity: warning, job: quorate}
+            exp_annotations:
+              summary: A part of the backup schedule keeps failing
               description: The nodes' logs have the reason.
 
   - name: a broken link, a stall that ends its node, and a certificate that runs out

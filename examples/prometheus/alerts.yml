@@ -219,10 +219,18 @@ groups:
           description: "Commits wait for this disk."
       - alert: QuorateBackupOverdue
         expr: min by (job) (quorate_server_backup_age_seconds) > 2 * max by (job) (quorate_server_backup_interval_seconds)
-        for: 10m
+        for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "No scheduled backup has succeeded for {{ $value | humanizeDuration }}"
+          summary: "A restore would lose the commits of the last {{ $value | humanizeDuration }}"
+          description: "The nodes' logs have the reason."
+      # Incremental backups go on while full backups, merges or deletions fail.
+      - alert: QuorateBackupFailing
+        expr: sum by (job) (increase(quorate_server_backup_failures_total[15m])) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "A part of the backup schedule keeps failing"
           description: "The nodes' logs have the reason."
       # For a daily schedule. Without a schedule it stays quiet.
       - alert: QuorateBackupOld

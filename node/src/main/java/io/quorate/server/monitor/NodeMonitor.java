@@ -13,6 +13,7 @@ import io.quorate.raftstore.internal.Diagnosis;
 import io.quorate.raftstore.internal.NodeHealth;
 import io.quorate.raftstore.internal.health.HealthFacts;
 import io.quorate.raftstore.internal.health.HealthJudgement;
+import io.quorate.raftstore.internal.health.RecoveryPoint;
 import io.quorate.server.monitor.NodeLoad.Second;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.internal.NodeHistory;
@@ -181,7 +182,8 @@ public final class NodeMonitor implements AutoCloseable {
                 survey.diagnosis().health().links().stream()
                         .map(NodeMonitor::describeLink)
                         .toList(),
-                points(loads.values(), newestSecond));
+                points(loads.values(), newestSecond),
+                RecoveryPoint.of(env.metrics()));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.quorate.server.monitor;
 
 import io.quorate.raftstore.internal.ClusterHealth;
 import io.quorate.raftstore.internal.NodeHealth;
+import io.quorate.raftstore.internal.health.RecoveryPoint;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -9,8 +10,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param node the one that was asked
 /// @param load a point per second, oldest first, summed over the nodes that answered
+/// @param recoveryPoint null if the node has no backup schedule
 public record Overview(
-        int node, Health health, List<Node> nodes, List<Link> links, List<Point> load) {
+        int node,
+        Health health,
+        List<Node> nodes,
+        List<Link> links,
+        List<Point> load,
+        @Nullable RecoveryPoint recoveryPoint) {
 
     /// A member of the cluster. The figures are null if it does not answer.
     ///

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.raftstore.internal.health.HealthReport;
 import io.quorate.raftstore.internal.health.HealthReport.Level;
+import io.quorate.raftstore.internal.health.RecoveryPoint;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -18,7 +19,11 @@ import org.jspecify.annotations.Nullable;
 /// The results of SHOW NODES and SHOW HEALTH.
 ///
 /// @param nodes each by column name, in the order of the columns
-public record ClusterStatus(List<Map<String, @Nullable Object>> nodes, HealthReport health) {
+/// @param recoveryPoint null if the node that was asked has no backup schedule
+public record ClusterStatus(
+        List<Map<String, @Nullable Object>> nodes,
+        HealthReport health,
+        @Nullable RecoveryPoint recoveryPoint) {
     private static final String CLUSTER_VERSION = "cluster_version";
     private static final String UPGRADE_HELD = "upgrade_held";
     private static final String PROBLEMS = "problems";
@@ -27,11 +32,12 @@ public record ClusterStatus(List<Map<String, @Nullable Object>> nodes, HealthRep
 
     public static ClusterStatus read(Connection connection) throws SQLException {
         // In this order, the table of a cluster that has just become healthy shows it so.
-        HealthReport health = readHealth(connection);
-        return new ClusterStatus(readNodes(connection), health);
+        List<HealthReport.Row> health = readHealth(connection);
+        return new ClusterStatus(
+                readNodes(connection), HealthReport.ofRows(health), RecoveryPoint.ofRows(health));
     }
 
-    private static HealthReport readHealth(Connection connection) throws SQLException {
+    private static List<HealthReport.Row> readHealth(Connection connection) throws SQLException {
         List<HealthReport.Row> all = new ArrayList<>();
         try (Statement statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery("SHOW HEALTH")) {
@@ -44,7 +50,7 @@ public record ClusterStatus(List<Map<String, @Nullable Object>> nodes, HealthRep
                                 rows.getString("detail")));
             }
         }
-        return HealthReport.ofRows(all);
+        return all;
     }
 
     private static List<Map<String, @Nullable Object>> readNodes(Connection connection)
@@ -105,11 +111,12 @@ public record ClusterStatus(List<Map<String, @Nullable Object>> nodes, HealthRep
         all.put("node_losses", bySubject(health.nodeLosses()));
         all.put("zone_losses", bySubject(health.zoneLosses()));
         all.put("progress", health.progress().stream().map(ClusterStatus::fieldsOf).toList());
+        all.put("backup_age_seconds", recoveryPoint == null ? null : recoveryPoint.ageSeconds());
         all.put("nodes", nodes);
         return new ObjectMapper().writerWithDefaultPrettyPrinter().writeValueAsString(all);
     }
 
-    /// A table, the losses that the cluster survives, the progress of copies, and a line of summary.
+    /// A table, the losses that the cluster survives, the recovery point, the progress of copies, and a line of summary.
     public List<String> lines() {
         return linesAfter(table());
     }
@@ -119,7 +126,7 @@ public record ClusterStatus(List<Map<String, @Nullable Object>> nodes, HealthRep
         return linesAfter(table(nodes.getFirst().keySet().stream().limit(NARROW_COLUMNS).toList()));
     }
 
-    /// As [#lines()], without losses and progress: scripts take all lines between the heading and the summary for nodes.
+    /// As [#lines()], with only the table and the summary: scripts take all lines between the heading and the summary for nodes.
     public List<String> linesForScripts() {
         return Stream.concat(table().stream(), summary().stream()).toList();
     }
@@ -127,7 +134,11 @@ public record ClusterStatus(List<Map<String, @Nullable Object>> nodes, HealthRep
     private List<String> linesAfter(List<String> table) {
         List<String> progress =
                 health.progress().stream().map(HealthReport.Progress::description).toList();
-        return Stream.of(table, losses(), progress, summary()).flatMap(List::stream).toList();
+        List<String> backups =
+                recoveryPoint == null ? List.of() : List.of(recoveryPoint.description());
+        return Stream.of(table, losses(), backups, progress, summary())
+                .flatMap(List::stream)
+                .toList();
     }
 
     /// Returns a heading and a line for each node.

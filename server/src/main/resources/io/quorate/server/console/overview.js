@@ -28,7 +28,7 @@ async function load() {
 
 const alarming = (tone, number) => h(number > 0 ? `span.${tone}` : 'span', count(number));
 
-function render({node, health, nodes, links}) {
+function render({node, health, nodes, links, recoveryPoint}) {
   const recent = points.slice(-5);
   const rate = key => recent.length ? sum(recent, point => point[key]) / recent.length : null;
   const busy = recent.findLast(point => point.statements > 0);
@@ -46,7 +46,9 @@ function render({node, health, nodes, links}) {
       ['Connections', count(sum(nodes, each => each.connections))],
       ['Under-replicated regions', alarming('warn', sum(nodes, each => each.underReplicated))],
       ['Unavailable regions', alarming('bad', sum(nodes, each => each.unavailable))],
-    ]),
+      recoveryPoint && ['Time not backed up',
+        recoveryPoint.ageSeconds == null ? h('span.warn', 'no backup') : duration(recoveryPoint.ageSeconds)],
+    ].filter(Boolean)),
     h('div.grid.wide',
       card('Throughput per second', null, chart(points, THROUGHPUT, count, axis)),
       card('Statement latency, logarithmic', null, chart(points, LATENCY, duration, {...axis, topMin: 1e-3, logarithmic: true}))),

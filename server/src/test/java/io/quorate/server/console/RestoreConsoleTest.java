@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.raftstore.internal.health.RecoveryPoint;
 import io.quorate.server.backup.BackupJob;
 import io.quorate.server.backup.BackupLocation;
 import io.quorate.server.backup.JdbcGateways;
 import io.quorate.server.backup.JobContext;
 import io.quorate.server.backup.RestoreJob;
+import io.quorate.server.backup.schedule.BackupSchedule;
 import io.quorate.server.net.http.Request;
+import io.quorate.server.status.ClusterStatus;
 import io.quorate.sql.internal.login.ClientOrigin;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The job of a whole cluster's restore, during which SQL clients cannot connect.
+/// The recovery point, and the job of a whole cluster's restore, during which SQL clients cannot connect.
 @Timeout(120)
 final class RestoreConsoleTest {
     @TempDir private static Path backups;
@@ -61,6 +64,34 @@ final class RestoreConsoleTest {
             assertThatThrownBy(() -> target.connect(0, "quorate", ""))
                     .hasMessageContaining("a restore of this cluster is not finished");
             assertThat(restoreAndListJobs(target)).containsExactly("canceled", "succeeded");
+        }
+    }
+
+    @Test
+    void theOverviewAndTheStatusHaveTheRecoveryPoint(@TempDir Path data)
+            throws IOException, SQLException {
+        try (ServedCluster cluster = new ServedCluster(data.resolve("data"));
+                Connection sql = cluster.connect(0, "quorate", "")) {
+            assertThat(cluster.get("/api/overview").json().hasNonNull("recoveryPoint")).isFalse();
+            Duration hour = Duration.ofHours(1);
+            cluster.node(0)
+                    .scheduleBackups(
+                            new BackupSchedule(
+                                    "backups",
+                                    () -> BackupLocation.of(data.resolve("backups")),
+                                    hour,
+                                    hour,
+                                    null));
+            RecoveryPoint point;
+            do {
+                point = ClusterStatus.read(sql).recoveryPoint();
+            } while (point.ageSeconds() == null);
+            assertThat(
+                            cluster.get("/api/overview")
+                                    .json()
+                                    .at("/recoveryPoint/ageSeconds")
+                                    .isNumber())
+                    .isTrue();
         }
     }
 

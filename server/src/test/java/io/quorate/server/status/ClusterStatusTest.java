@@ -8,6 +8,7 @@ import io.quorate.raftstore.internal.NodeHealth.State;
 import io.quorate.raftstore.internal.health.HealthFacts;
 import io.quorate.raftstore.internal.health.HealthJudgement;
 import io.quorate.raftstore.internal.health.HealthReport.Level;
+import io.quorate.raftstore.internal.health.RecoveryPoint;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -80,6 +81,17 @@ class ClusterStatusTest {
                 .contains("\"spare_nodes\" : 1", "\"a\" : \"not survived\"");
     }
 
+    @Test
+    void theRecoveryPointIsShownIfTheNodeHasASchedule() throws JsonProcessingException {
+        ClusterStatus plain = of("live");
+        assertThat(plain.lines()).noneMatch(line -> line.contains("backup"));
+        RecoveryPoint point = RecoveryPoint.ofRows(List.of(new RecoveryPoint(70L).row()));
+        ClusterStatus status = new ClusterStatus(plain.nodes(), plain.health(), point);
+        assertThat(status.lines())
+                .contains("a restore from the scheduled backups would lose the last 70 s");
+        assertThat(status.json()).contains("\"backup_age_seconds\" : 70");
+    }
+
     private static ClusterStatus reread(ClusterStatus changed) {
         return judged(changed.nodes());
     }
@@ -107,7 +119,7 @@ class ClusterStatusTest {
             }
         }
         return new ClusterStatus(
-                nodes, new HealthJudgement(new HealthFacts(members, false)).report());
+                nodes, new HealthJudgement(new HealthFacts(members, false)).report(), null);
     }
 
     private static ClusterStatus of(String... states) {

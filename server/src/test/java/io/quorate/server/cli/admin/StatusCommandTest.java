@@ -6,6 +6,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.internal.NodeHealth.State;
 import io.quorate.raftstore.internal.health.HealthFacts;
 import io.quorate.raftstore.internal.health.HealthJudgement;
+import io.quorate.raftstore.internal.health.RecoveryPoint;
 import io.quorate.server.status.ClusterStatus;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -62,7 +63,9 @@ final class StatusCommandTest {
         }
         ClusterStatus status =
                 new ClusterStatus(
-                        rows, new HealthJudgement(new HealthFacts(members, false)).report());
+                        rows,
+                        new HealthJudgement(new HealthFacts(members, false)).report(),
+                        new RecoveryPoint(70L));
         StatusCommand command = new StatusCommand();
         new CommandLine(command)
                 .setOut(new PrintWriter(out))
