@@ -4,8 +4,12 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Priority;
+import io.quorate.common.env.Promise;
 import io.quorate.common.env.Slack;
 import io.quorate.common.env.Trace;
+import io.quorate.common.error.InternalErrors;
+import io.quorate.common.error.QuorateException;
 import io.quorate.common.trace.Step;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.CommitProtocol;
@@ -136,7 +140,7 @@ public final class ScanReplicas {
         long mark = trace.begin(env);
         try {
             return local != null && replica.equals(env.node())
-                    ? new CallResult.Answered<>(local.execute(call, TRY_NANOS))
+                    ? callOwnStore(local, call, TRY_NANOS)
                     : env.network()
                             .call(
                                     replica,
@@ -146,6 +150,36 @@ public final class ScanReplicas {
         } finally {
             trace.end(env, mark, Step.READ, call.request().header().region());
         }
+    }
+
+    /// Reads on another thread, because nothing ends a wait for a disk that has stalled.
+    private CallResult<RegionReply> callOwnStore(
+            LocalRegions store, RegionCall call, long timeoutNanos) {
+        Cancellation cancellation = new Cancellation();
+        Promise<Supplier<RegionReply>> outcome = new Promise<>();
+        Trace fork = Trace.current().fork();
+        Runnable reading =
+                () -> {
+                    try {
+                        RegionReply reply =
+                                cancellation.callWith(
+                                        env, fork.binding(), () -> store.execute(call, TRY_NANOS));
+                        outcome.complete(() -> reply);
+                    } catch (RuntimeException | Error thrown) {
+                        QuorateException error = InternalErrors.ofStatement(thrown);
+                        outcome.complete(() -> {
+                            throw error;
+                        });
+                    }
+                };
+        env.tasks().start("scan-replica", Priority.shared(reading));
+        Supplier<RegionReply> ended = outcome.await(env, Slack.stretch(env, timeoutNanos));
+        if (ended == null) {
+            cancellation.cancel("the read is no longer awaited");
+            return new CallResult.NoAnswer<>("the node's own replica did not answer in time");
+        }
+        fork.join();
+        return new CallResult.Answered<>(ended.get());
     }
 
     private boolean isAvoided(NodeId node) {

@@ -17,6 +17,8 @@ import io.quorate.region.api.RegionClient.SendResult;
 import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionLocation;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.api.StorageEngine.Family;
+import io.quorate.region.testing.SimulatedDisk;
 import io.quorate.testing.LongTier;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.schema.Scenario;
@@ -25,6 +27,7 @@ import io.quorate.txn.internal.Transaction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -182,6 +185,28 @@ final class ScanReplicasTest {
         served = cluster.metric(3, FOLLOWER_READS);
         assertThat(reader.query(SUM)).isEqualTo("120");
         assertThat(cluster.metric(3, FOLLOWER_READS)).isGreaterThanOrEqualTo(served + 2);
+    }
+
+    @Test
+    void aGatewayLeavesItsOwnReplicaWhileItsDiskStalls() {
+        AtomicBoolean isStalled = new AtomicBoolean();
+        cluster.cluster()
+                .readFrom(env ->
+                        new SimulatedDisk(
+                                env,
+                                Duration.ofMinutes(1).toNanos(),
+                                (family, _) ->
+                                        isStalled.get()
+                                                && env.node().value() == 2
+                                                && family == Family.WRITE));
+        createSpreadTable();
+        Scenario.Connection reader = cluster.connect(2);
+        reader.run("SET statement_forwarding = off");
+        isStalled.set(true);
+
+        assertThat(cluster.within(Duration.ofMillis(1_200), reader.start(SUM))).isEqualTo("60");
+        assertThat(cluster.within(PROMPTLY, reader.start(SUM))).isEqualTo("60");
+        assertThat(cluster.metric(2, "quorate_region_reads_total")).isPositive();
     }
 
     /// Returns what ends the outage.
