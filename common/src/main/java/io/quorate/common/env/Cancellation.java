@@ -27,14 +27,14 @@ public final class Cancellation {
     private static final Work UNSTOPPABLE = new Work(new Cancellation(), null);
 
     private final Promise<String> reason = new Promise<>();
-    private final boolean isMaintenance;
+    private final Turn.Pacing pacing;
 
     public Cancellation() {
-        this(false);
+        this(Turn.Pacing.NOTHING);
     }
 
-    private Cancellation(boolean isMaintenance) {
-        this.isMaintenance = isMaintenance;
+    private Cancellation(Turn.Pacing pacing) {
+        this.pacing = pacing;
     }
 
     /// What one thread does under a cancellation. Owned by that thread.
@@ -62,19 +62,18 @@ public final class Cancellation {
 
     /// Does work that this cancellation ends, and no other that held before.
     public void run(Env env, Runnable body) {
-        ScopedValue.where(WORK, new Work(this, new Turn(env, isMaintenance))).run(body);
+        ScopedValue.where(WORK, new Work(this, new Turn(env, pacing))).run(body);
     }
 
     /// As [#run], for work with a result.
     public <T> T call(Env env, Supplier<T> body) {
-        return ScopedValue.where(WORK, new Work(this, new Turn(env, isMaintenance)))
-                .call(body::get);
+        return ScopedValue.where(WORK, new Work(this, new Turn(env, pacing))).call(body::get);
     }
 
     /// As [#call], and binds further scoped values in the same step. A nested scope adds several
     /// frames, which a virtual thread saves and restores at each wait.
     public <T> T callWith(Env env, ScopedValue.Carrier bindings, Supplier<T> body) {
-        return bindings.where(WORK, new Work(this, new Turn(env, isMaintenance))).call(body::get);
+        return bindings.where(WORK, new Work(this, new Turn(env, pacing))).call(body::get);
     }
 
     /// As [#call], but the calling thread's cancellation ends the work too.
@@ -92,13 +91,31 @@ public final class Cancellation {
     /// Does bulk work that blocks no statement, under the calling thread's cancellation. The work
     /// pauses in [#check] and at its end while statements need the machine.
     public static <T> T callAsMaintenance(Env env, Supplier<T> body) {
+        return callPaced(env, Turn.Pacing.ELAPSED_TIME, body);
+    }
+
+    /// As [#callAsMaintenance], for work that runs on this thread alone. It is charged the time for which
+    /// it computes and [its bytes][#chargeBytes], but no waits, so a slow disk does not get fewer reads.
+    public static <T> T callAsOwnMaintenance(Env env, Supplier<T> body) {
+        return callPaced(env, Turn.Pacing.OWN_WORK, body);
+    }
+
+    /// Counts bytes that were read for [#callAsOwnMaintenance]. Does nothing in other work.
+    public static void chargeBytes(long bytes) {
+        Turn turn = work().turn;
+        if (turn != null) {
+            turn.chargeBytes(bytes);
+        }
+    }
+
+    private static <T> T callPaced(Env env, Turn.Pacing pacing, Supplier<T> body) {
         Supplier<T> paced =
                 () -> {
                     T result = body.get();
                     Check.present(work().turn, "the work has a cancellation").goOn();
                     return result;
                 };
-        return new Cancellation(true).callNested(env, () -> Priority.BULK.call(paced));
+        return new Cancellation(pacing).callNested(env, () -> Priority.BULK.call(paced));
     }
 
     /// Does work that nothing ends.
@@ -138,7 +155,7 @@ public final class Cancellation {
     /// Waits for a CPU slot before a long computation that cannot pause. Throws QUERY_CANCELED.
     public static void takeCpuSlot(Env env) {
         Turn turn = work().turn;
-        (turn == null ? new Turn(env, false) : turn).next();
+        (turn == null ? new Turn(env, Turn.Pacing.NOTHING) : turn).next();
         check();
     }
 
@@ -217,7 +234,8 @@ public final class Cancellation {
     /// From now until [#endWait], a cancel unparks the calling thread.
     static void beginWait() {
         Work work = work();
-        if (work != UNSTOPPABLE) {
+        if (work.turn != null) {
+            work.turn.beginWait();
             work.cancellation.reason.enlist();
         }
     }

@@ -12,31 +12,61 @@ final class Turn {
     /// After a wait, bulk work computes for this long before it needs a CPU slot.
     private static final long FIRST_BULK_NANOS = 200_000;
 
+    /// About what other threads spend on a byte, to read and decompress it and to send it.
+    private static final long NANOS_PER_BYTE = 1;
+
     private final Env env;
     private long startNanos;
     private boolean isFirst;
 
-    private final boolean isMaintenance;
+    private final Pacing pacing;
 
-    /// The end of the last step of maintenance, and of its pause.
+    /// The start of the time that is not yet charged as maintenance, nor part of `unpaidNanos`.
     private long pacedNanos;
 
-    Turn(Env env, boolean isMaintenance) {
+    private long unpaidNanos;
+
+    /// What work is charged as maintenance.
+    enum Pacing {
+        NOTHING,
+        /// Its waits too, because other threads and nodes work for it meanwhile.
+        ELAPSED_TIME,
+        /// The time for which its thread computes, and the bytes that it reads.
+        OWN_WORK
+    }
+
+    Turn(Env env, Pacing pacing) {
         this.env = env;
-        this.isMaintenance = isMaintenance;
+        this.pacing = pacing;
         begin();
         pacedNanos = startNanos;
+    }
+
+    /// The thread stops computing until the next [#begin].
+    void beginWait() {
+        if (pacing == Pacing.OWN_WORK) {
+            unpaidNanos += env.clock().nanos() - pacedNanos;
+        }
+    }
+
+    void chargeBytes(long bytes) {
+        if (pacing == Pacing.OWN_WORK) {
+            unpaidNanos += bytes * NANOS_PER_BYTE;
+        }
     }
 
     /// The thread did not compute until now.
     void begin() {
         startNanos = env.clock().nanos();
         isFirst = true;
+        if (pacing == Pacing.OWN_WORK) {
+            pacedNanos = startNanos;
+        }
     }
 
     /// To be called now and then.
     void goOn() {
-        if (isMaintenance) {
+        if (pacing != Pacing.NOTHING) {
             pace();
         }
         long nanos = env.clock().nanos() - startNanos;
@@ -50,30 +80,31 @@ final class Turn {
 
     /// Waits for a CPU slot, and begins the next turn.
     void next() {
-        try (WaitTime.Wait _ = beginWait(Limiter.CPU_SLOTS)) {
+        beginWait();
+        try (WaitTime.Wait _ = countWait(Limiter.CPU_SLOTS)) {
             env.tasks().letOthersRun();
         }
         begin();
         isFirst = false;
     }
 
-    /// Pauses maintenance that is ahead of its allowance. A step includes its waits, because other
-    /// threads and nodes work for it meanwhile. A thread that holds a latch has another work class,
-    /// and does not pause.
+    /// Pauses maintenance that is ahead of its allowance. A thread that holds a latch has another work
+    /// class, and does not pause.
     private void pace() {
-        long stepNanos = env.clock().nanos() - pacedNanos;
+        long stepNanos = unpaidNanos + env.clock().nanos() - pacedNanos;
         if (stepNanos >= NANOS && WorkClass.current() == Priority.BULK) {
             long pauseNanos = env.tasks().chargeMaintenance(stepNanos);
             if (pauseNanos > 0) {
-                try (WaitTime.Wait _ = beginWait(Limiter.MAINTENANCE)) {
+                try (WaitTime.Wait _ = countWait(Limiter.MAINTENANCE)) {
                     Cancellation.sleep(env, pauseNanos);
                 }
             }
             pacedNanos = env.clock().nanos();
+            unpaidNanos = 0;
         }
     }
 
-    private WaitTime.Wait beginWait(Limiter limiter) {
+    private WaitTime.Wait countWait(Limiter limiter) {
         return env.metrics().waitTime(limiter, env.clock()::nanos).begin();
     }
 }

@@ -48,6 +48,22 @@ final class MaintenanceTest {
     }
 
     @Test
+    void ownMaintenanceIsChargedItsComputingAndItsBytesButNoWaits() {
+        slotWaitNanos = 7 * MILLIS;
+        Cancellation.callAsOwnMaintenance(
+                env,
+                () -> {
+                    nowNanos += MILLIS;
+                    Cancellation.sleep(env, 40 * MILLIS);
+                    step(2);
+                    Cancellation.takeCpuSlot(env);
+                    Cancellation.chargeBytes(4_000_000);
+                    return true;
+                });
+        assertThat(chargedMillis).containsExactly(3L, 4L);
+    }
+
+    @Test
     void otherBulkWorkIsNotCharged() {
         new Cancellation().call(env, () -> Priority.BULK.call(() -> step(2)));
         assertThat(chargedMillis).isEmpty();
