@@ -283,6 +283,12 @@ public final class RegionRouter implements RegionClient {
     }
 
     @Override
+    public @Nullable NodeId backupReplicaOf(RegionLocation location) {
+        List<NodeId> followers = scanReplicas.backupFollowers(location);
+        return followers.isEmpty() ? location.leader() : followers.getFirst();
+    }
+
+    @Override
     public @Nullable StaleSnapshot staleSnapshot() {
         return local == null ? null : local.staleSnapshot();
     }
@@ -743,7 +749,7 @@ public final class RegionRouter implements RegionClient {
         /// A lock request's wait is not stretched: its sender has allowed for the slack, and the leader waits exactly that long.
         private long timeoutOf(RegionRequest toSend, NodeId target, long tryNanos) {
             long workNanos =
-                    Slack.shortenIfSilent(env, target, tryNanos)
+                    Slack.shortenIfSilent(env, target, tryNanos + ScanReplicas.extraNanos(toSend))
                             + WriteCost.of(toSend).extraNanos();
             if (toSend instanceof RegionRequest.PessimisticLock lock && lock.waitMillis() > 0) {
                 long waitNanos = lock.waitMillis() * NANOS_PER_MILLI;

@@ -50,6 +50,7 @@ import io.quorate.region.expiry.HistoryExpiry;
 import io.quorate.region.expiry.StoreFence;
 import io.quorate.region.internal.CollectionSurvey;
 import io.quorate.region.internal.OverdueNotices;
+import io.quorate.region.internal.RangeCuts;
 import io.quorate.region.internal.SizeEstimates;
 import io.quorate.region.internal.maintenance.MaintenanceRequest;
 import io.quorate.region.layout.VersionEngine;
@@ -58,6 +59,7 @@ import io.quorate.region.maintenance.StoreMaintenance;
 import io.quorate.region.merge.Neighbour;
 import io.quorate.region.merge.ReshapeRequest;
 import io.quorate.region.mvcc.RecordTimes;
+import io.quorate.region.replica.ChangedKeysCache;
 import io.quorate.region.replica.ProposalBatch;
 import io.quorate.region.replica.RegionReplica;
 import io.quorate.region.replica.ReplicaContext;
@@ -163,6 +165,7 @@ public final class RegionStore implements LocalRegions, AutoCloseable {
                         strays::commit,
                         ReplicaMetrics.of(env.metrics()),
                         new OverdueNotices(),
+                        new ChangedKeysCache(),
                         new AtomicLong());
         expiry = new HistoryExpiry(context, replicas.values(), this::shrank);
         env.metrics().gauge("quorate_region_sweep_lag_seconds", expiry::lagSeconds);
@@ -243,6 +246,8 @@ public final class RegionStore implements LocalRegions, AutoCloseable {
         network.serve(
                 SizeEstimates.SERVICE,
                 (_, range) -> closed ? -1 : RegionSize.withLocks(engine, range));
+        network.serve(
+                RangeCuts.SERVICE, (_, range) -> closed ? List.of() : RangeCuts.in(engine, range));
         network.serve(MaintenanceRequest.SERVICE, (_, request) -> maintenance.handle(request));
     }
 

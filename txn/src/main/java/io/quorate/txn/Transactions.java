@@ -3,6 +3,7 @@ package io.quorate.txn;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
+import io.quorate.region.api.ExportedPages;
 import io.quorate.region.api.RegionClient;
 import io.quorate.region.api.StaleSnapshot;
 import io.quorate.region.api.VersionQuery;
@@ -181,6 +182,11 @@ public final class Transactions implements TransactionManager {
     @Override
     public VersionQuery.Result export(VersionQuery query) {
         return new VersionReader(services.calls(), services.resolver()).read(query);
+    }
+
+    @Override
+    public ExportedPages exportPages(VersionQuery query, int roomBytes) {
+        return new VersionReader(services.calls(), services.resolver()).readPages(query, roomBytes);
     }
 
     @Override

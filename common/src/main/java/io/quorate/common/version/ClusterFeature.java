@@ -33,6 +33,7 @@ public enum ClusterFeature {
     DECLARED_METHODS(8, "an ordered index that records its access method"),
     ADJACENT_EXCLUSIONS(8, "an exclusion constraint on adjacent ranges"),
     INVERTED_INCLUDES(8, "a GiST index with included columns"),
+    BACKUP_PAGES(8, "a backup request that a replica answers with compressed pages"),
     ;
 
     private final int since;

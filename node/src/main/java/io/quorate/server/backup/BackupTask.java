@@ -19,7 +19,7 @@ sealed interface BackupTask permits ExportTask, LoadTask, VerifyTask {
     /// About the most memory that it holds.
     long bufferBytes();
 
-    /// The key on whose leader it should run; null for any node.
+    /// The key at whose region it should run; null for any node.
     default @Nullable ByteSlice key() {
         return null;
     }

@@ -5,14 +5,13 @@ import io.quorate.common.codec.Codec;
 import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.Tag;
 import io.quorate.common.env.RandomSource;
+import io.quorate.region.api.ExportedPages;
 import io.quorate.region.api.VersionQuery;
 import io.quorate.server.backup.format.BackupFiles;
 import io.quorate.server.backup.format.Block;
 import io.quorate.server.backup.format.PageWriter;
 import io.quorate.sql.api.BackupService;
 import java.io.IOException;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 
 /// Writes the first versions of some queries to one new file.
@@ -28,15 +27,6 @@ record ExportTask(BackupFiles.Reference backup, int number, List<VersionQuery> q
     /// of the same name.
     static final String MARKER = "started";
 
-    /// The size of a file as a multiple of the page size, which makes it 4 MiB.
-    static final long FILE_PAGES = 16;
-
-    /// Likewise before compression.
-    private static final long READ_PAGES_MAX = 64;
-
-    /// Ends a task whose pages are small or empty.
-    private static final int CALLS_MAX = 128;
-
     /// @param blocks the file's entries for the index
     /// @param rest what another task must read
     record Exported(List<Block> blocks, List<VersionQuery> rest) {}
@@ -45,37 +35,19 @@ record ExportTask(BackupFiles.Reference backup, int number, List<VersionQuery> q
     public ByteSlice run(BackupLocation location, BackupService cluster, RandomSource random)
             throws IOException {
         PageWriter writer = new PageWriter(location.open(backup), number, random);
-        Deque<VersionQuery> rest = new ArrayDeque<>(queries);
-        Block.Totals written = Block.Totals.NONE;
-        for (int calls = 0; calls < CALLS_MAX && !rest.isEmpty() && !isFull(written); calls++) {
-            VersionQuery.Result result = cluster.export(rest.removeFirst());
-            if (!result.page().isEmpty()) {
-                written = written.plus(writer.add(result.page()).totals());
-            }
-            if (result.rest() != null) {
-                rest.addFirst(result.rest());
-            }
-        }
-        return Codecs.encode(OUTPUT, new Exported(writer.finish(), List.copyOf(rest)));
+        ExportedPages exported = cluster.exportFile(queries);
+        exported.pages().forEach(writer::add);
+        return Codecs.encode(OUTPUT, new Exported(writer.finish(), exported.rest()));
     }
 
-    private boolean isFull(Block.Totals written) {
-        return written.storedBytes() >= FILE_PAGES * pageBytes()
-                || written.restoredBytes() >= READ_PAGES_MAX * pageBytes();
-    }
-
-    /// The file's buffer doubles as it grows, and an upload copies it.
+    /// Counts the reply, the file's buffer, which doubles as it grows, and the copy of an upload.
     @Override
     public long bufferBytes() {
-        return 4 * FILE_PAGES * pageBytes();
+        return 4L * ExportedPages.FILE_PAGES * queries.getFirst().bytesMax();
     }
 
     @Override
     public ByteSlice key() {
         return queries.getFirst().range().start();
-    }
-
-    private int pageBytes() {
-        return queries.getFirst().bytesMax();
     }
 }

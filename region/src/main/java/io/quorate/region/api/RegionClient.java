@@ -55,14 +55,18 @@ public interface RegionClient {
     SendResult readNearby(
             ByteSlice key, long timeoutNanos, Function<RegionHeader, RegionRequest> request);
 
-    /// As [#send] for a part of a large scan, with the same answer, but from the region's
-    /// [scan replica][#scanReplicaOf]. The leader answers if that replica cannot.
+    /// As [#send] for a part of a large scan or of a backup, with the same answer, but from the region's
+    /// [scan replica][#scanReplicaOf] or [backup replica][#backupReplicaOf]. The leader answers if no follower can.
     SendResult readSpread(
             ByteSlice key, long timeoutNanos, Function<RegionHeader, RegionRequest> request);
 
     /// Returns the node that serves a region's large scans. Null if that is the leader, and the leader
     /// is unknown.
     @Nullable NodeId scanReplicaOf(RegionLocation location);
+
+    /// Returns the node that a backup of a region asks first, which is a follower if possible. Null if
+    /// that is the leader, and the leader is unknown.
+    @Nullable NodeId backupReplicaOf(RegionLocation location);
 
     /// The newest one; null if there is none yet.
     @Nullable StaleSnapshot staleSnapshot();

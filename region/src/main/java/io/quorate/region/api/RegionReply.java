@@ -38,6 +38,10 @@ public sealed interface RegionReply permits RegionError, RegionReply.Answer {
     @Tag(13)
     record Exported(@Nullable KeyError error, VersionQuery.Result result) implements Answer {}
 
+    /// With an error, there is no page and the rest is the whole query.
+    @Tag(15)
+    record Pages(@Nullable KeyError error, ExportedPages pages) implements Answer {}
+
     /// `committedAt` is set after a one-phase commit, and after an async one that
     /// [the leader has decided][RegionCall#leaderDecides].
     @Tag(3)

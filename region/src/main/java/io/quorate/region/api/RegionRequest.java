@@ -244,11 +244,19 @@ public sealed interface RegionRequest {
     @Tag(15)
     record Destroy(RegionHeader header, KeyRange range) implements RegionRequest {}
 
-    /// Reads the first page of versions for a backup; the range must start in this region. Locks stand in the way as for a
+    /// Reads the first page of versions; the range must start in this region. Locks stand in the way as for a
     /// [Scan] at the query's `until`, and it is refused if versions after `since` may be gone. Answered by
     /// [RegionReply.Exported].
     @Tag(26)
     record Export(RegionHeader header, VersionQuery query, List<Timestamp> resolved)
+            implements RegionRequest {}
+
+    /// As [Export], but reads and compresses pages until they fill `roomBytes` of a backup's file. The replica
+    /// paces this as its own maintenance, and fills no cache. A follower refuses it rather than scan for changes
+    /// that it has not listed. Answered by [RegionReply.Pages].
+    @Tag(30)
+    record ExportPages(
+            RegionHeader header, VersionQuery query, List<Timestamp> resolved, int roomBytes)
             implements RegionRequest {}
 
     /// Stores values as committed just after `start`, without locks. For a restore, whose keys nobody else reads or writes.

@@ -3,6 +3,7 @@ package io.quorate.region.api;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Promise;
 import java.io.Closeable;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The ordered store under all regions of a node: four families of keys, no log of its own (the Raft
@@ -91,6 +92,18 @@ public interface StorageEngine extends Closeable {
 
     /// A consistent view of all families as of now. Close it.
     EngineSnapshot snapshot();
+
+    /// As [#snapshot], for reads that add nothing to the engine's cache.
+    default EngineSnapshot uncachedSnapshot() {
+        return snapshot();
+    }
+
+    /// Returns ascending keys that cut a range into parts of roughly `partBytes` on disk, or more. It reads
+    /// no data, so it may find fewer keys, or none.
+    default List<ByteSlice> cutKeys(
+            Family family, ByteSlice lower, @Nullable ByteSlice upper, long partBytes) {
+        return List.of();
+    }
 
     /// About how many bytes the keys and values from `lower` to `upper` have before compression.
     default long estimateBytes(Family family, ByteSlice lower, @Nullable ByteSlice upper) {

@@ -1,9 +1,11 @@
 package io.quorate.region.engine;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.api.KeyRange;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -78,9 +80,7 @@ final class RangeSizes {
     /// About how many bytes, before compression, a compaction of a range reads: the files that overlap it, and for each of those
     /// the files of the next level that it overlaps. The latter are left out for level 0, which RocksDB soon merges anyway.
     long compactionBytes(ByteSlice lower, ByteSlice upper) throws RocksDBException {
-        long version = version();
-        Listing known = listing;
-        Listing current = known.version() == version ? known : list(version);
+        Listing current = currentListing();
         Set<Sst> inputs = new LinkedHashSet<>();
         for (Sst file : current.overlapping(lower, upper)) {
             inputs.add(file);
@@ -92,6 +92,33 @@ final class RangeSizes {
         }
         List<Sst> files = List.copyOf(inputs);
         return (long) (bytesOf(files) * meanRatio(files).orElse(1));
+    }
+
+    /// Returns the last keys of those files in a range at which the files so far complete another part.
+    List<ByteSlice> cutKeys(KeyRange range, long partBytes) throws RocksDBException {
+        List<Sst> files =
+                currentListing().files().stream()
+                        .filter(file -> range.contains(file.last()))
+                        .sorted(Comparator.comparing(Sst::last))
+                        .toList();
+        List<ByteSlice> keys = new ArrayList<>();
+        long leftBytes = bytesOf(files);
+        long bytes = 0;
+        for (Sst file : files) {
+            bytes += file.bytes();
+            leftBytes -= file.bytes();
+            if (bytes >= partBytes && leftBytes >= partBytes / 2) {
+                keys.add(file.last());
+                bytes = 0;
+            }
+        }
+        return keys;
+    }
+
+    private Listing currentListing() throws RocksDBException {
+        long version = version();
+        Listing known = listing;
+        return known.version() == version ? known : list(version);
     }
 
     private long version() throws RocksDBException {

@@ -32,7 +32,7 @@ import org.rocksdb.Status;
 ///
 /// One of three iterators has the position, and another takes it over by seeking the current key:
 ///
-/// - The *plain* one reads missing blocks from the disk into the cache.
+/// - The *plain* one reads missing blocks from the disk, and caches them if its snapshot does.
 /// - The *cache-only* one fails instead. It moves while the thread has to keep off the disk, and a
 ///   move that misses is handed over to the plain one.
 /// - A *stream* continues a long run of steps. It reads ahead, and at [Priority#BULK] fills no cache.
@@ -280,11 +280,11 @@ final class RocksCursor implements EngineSnapshot.Cursor {
     }
 
     /// The priority is checked repeatedly, because it may drop during a scan. An iterator's readahead
-    /// is fixed, so each doubling takes a new one.
+    /// is fixed, so each doubling takes a new one. Bulk work begins a stream early only to spare the cache.
     private boolean needsNewStream(boolean isForward) {
         boolean isBulk = Priority.current() == Priority.BULK;
         if (stream == null) {
-            return (isBulk && runSteps >= BULK_STEPS_BEFORE_STREAMING)
+            return (isBulk && snapshot.fillsCache() && runSteps >= BULK_STEPS_BEFORE_STREAMING)
                     || (isForward && runBytes >= FOREGROUND_BYTES_BEFORE_STREAMING);
         }
         return (isBulk && stream.fillsCache())
@@ -297,7 +297,7 @@ final class RocksCursor implements EngineSnapshot.Cursor {
 
     private Stream newStream(boolean isForward) {
         int readaheadBytes = isForward ? readaheadBytes() : 0;
-        boolean fillsCache = Priority.current() != Priority.BULK;
+        boolean fillsCache = snapshot.fillsCache() && Priority.current() != Priority.BULK;
         if (!fillsCache) {
             // RocksDB keeps unused counters for each thread, which cost a tenth of a step.
             engine.db().setPerfLevel(PerfLevel.DISABLE);
@@ -372,7 +372,7 @@ final class RocksCursor implements EngineSnapshot.Cursor {
 
     private RocksIterator plain() {
         if (plain == null) {
-            plain = open(new ReadOptions());
+            plain = open(new ReadOptions().setFillCache(snapshot.fillsCache()));
         }
         return plain.get();
     }

@@ -10,6 +10,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.BulkLoad;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.EngineSnapshot;
+import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.SstFormat;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.disk.DiskReads;
@@ -513,7 +514,28 @@ public final class RocksEngine implements StorageEngine {
             }
             known.free();
         }
-        return new RocksSnapshot(this, db);
+        return new RocksSnapshot(this, db, true);
+    }
+
+    @Override
+    public EngineSnapshot uncachedSnapshot() {
+        enter();
+        return new RocksSnapshot(this, db, false);
+    }
+
+    @Override
+    public List<ByteSlice> cutKeys(
+            Family family, ByteSlice lower, @Nullable ByteSlice upper, long partBytes) {
+        enter();
+        try {
+            return opened(ColumnFamily.of(family, lower))
+                    .sizes()
+                    .cutKeys(new KeyRange(lower, upper), partBytes);
+        } catch (RocksDBException e) {
+            throw failed("measure", e);
+        } finally {
+            leave();
+        }
     }
 
     /// Takes a snapshot that its user closed, for the next one who wants to see the same.

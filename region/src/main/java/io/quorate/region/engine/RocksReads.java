@@ -17,6 +17,9 @@ import org.rocksdb.ReadOptions;
 /// Runs the calls of RocksDB that may read the disk, on the thread that [DiskReads] chooses. It also
 /// counts their blocks, if the caller's [Trace] asks for that.
 final class RocksReads {
+    /// RocksDB itself reads keys in batches of this size.
+    private static final int BATCH_KEYS = 32;
+
     private final RocksEngine engine;
 
     /// Null for an engine outside a node, which reads inline.
@@ -88,6 +91,26 @@ final class RocksReads {
         return tryInline(() -> value[0] = engine.get(options, family, key))
                 ? value[0]
                 : getWithoutBlocking(snapshot, options, family, List.of(key)).getFirst();
+    }
+
+    /// Looks up keys without asking the cache first, and hands over whole batches. The keys of a batch share
+    /// the blocks of filters and indexes, which matters if no read adds those to the cache.
+    List<@Nullable ByteSlice> getInBatches(
+            RocksSnapshot snapshot, ReadOptions options, Family family, List<ByteSlice> keys) {
+        @Nullable ByteSlice[] values = new ByteSlice[keys.size()];
+        List<Runnable> batches = new ArrayList<>();
+        for (int from = 0; from < keys.size(); from += BATCH_KEYS) {
+            int first = from;
+            List<ByteSlice> batch = keys.subList(from, Math.min(keys.size(), from + BATCH_KEYS));
+            batches.add(() -> {
+                Object[] found = engine.getAll(options, family, batch).toArray();
+                System.arraycopy(found, 0, values, first, found.length);
+            });
+        }
+        if (!batches.isEmpty() && !tryInline(() -> runAll(batches))) {
+            handOver(snapshot, batches);
+        }
+        return Arrays.asList(values);
     }
 
     /// Looks up keys in the cache, and hands over those that need the disk.

@@ -35,6 +35,7 @@ final class RocksSnapshot implements EngineSnapshot {
     private final RocksEngine engine;
     private final RocksDB db;
     private final long ingestions;
+    private final boolean fillsCache;
     private final Snapshot snapshot;
     private final ReadOptions options;
     private final AtomicReference<@Nullable RocksCursor> spare = new AtomicReference<>();
@@ -43,12 +44,18 @@ final class RocksSnapshot implements EngineSnapshot {
     /// Closed cursors that a read may still be using. Null if there were none.
     private volatile @Nullable Queue<RocksCursor> abandoned;
 
-    RocksSnapshot(RocksEngine engine, RocksDB db) {
+    RocksSnapshot(RocksEngine engine, RocksDB db, boolean fillsCache) {
+        this.fillsCache = fillsCache;
         this.engine = engine;
         this.db = db;
         ingestions = engine.ingestions();
         snapshot = db.getSnapshot();
-        options = new ReadOptions().setSnapshot(snapshot);
+        options = new ReadOptions().setSnapshot(snapshot).setFillCache(fillsCache);
+    }
+
+    /// Returns whether its reads add the blocks that they miss to the cache.
+    boolean fillsCache() {
+        return fillsCache;
     }
 
     /// Whether nothing was written since.
@@ -72,6 +79,9 @@ final class RocksSnapshot implements EngineSnapshot {
     @Override
     public List<@Nullable ByteSlice> getAll(Family family, List<ByteSlice> keys) {
         RocksReads reads = engine.reads();
+        if (!fillsCache) {
+            return reads.getInBatches(this, options, family, keys);
+        }
         if (reads.mustHandOver()) {
             return reads.getWithoutBlocking(this, options, family, keys);
         }
@@ -140,7 +150,7 @@ final class RocksSnapshot implements EngineSnapshot {
 
     @Override
     public void close() {
-        if (runningReads.get() == 0 && abandoned == null) {
+        if (fillsCache && runningReads.get() == 0 && abandoned == null) {
             engine.keep(this);
             engine.leave();
         } else if (runningReads.addAndGet(CLOSED) == CLOSED) {

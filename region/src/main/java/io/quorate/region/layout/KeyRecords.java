@@ -73,7 +73,7 @@ public final class KeyRecords implements AutoCloseable {
             Predicate<Version> matches) {
         Version apart = newestChange == null ? null : NewestSection.version(newestChange);
         ByteSlice prefix = VersionKey.prefix(key);
-        Cursor cursor = history().recordsSince(prefix, oldest);
+        Cursor cursor = historySince(prefix, oldest);
         for (cursor.seek(prefix); isOn(cursor, prefix); cursor.next()) {
             Timestamp at = VersionKey.timestamp(cursor.key());
             if (at.isBefore(oldest)) {
@@ -94,6 +94,12 @@ public final class KeyRecords implements AutoCloseable {
             }
         }
         return apart != null && !apart.at().isBefore(oldest) && matches.test(apart) ? apart : null;
+    }
+
+    /// Returns a cursor over the history that has a key's records from a timestamp on. It has to be sought
+    /// next, and must not be closed.
+    public Cursor historySince(ByteSlice prefix, Timestamp oldest) {
+        return history().recordsSince(prefix, oldest);
     }
 
     @Override

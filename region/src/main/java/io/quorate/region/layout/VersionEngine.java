@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The engine as regions use it: WRITE is one map by version keys, which this class keeps in two sections of the engine below.
@@ -253,10 +254,19 @@ public final class VersionEngine implements StorageEngine {
 
     @Override
     public VersionSnapshot snapshot() {
+        return view(stored::snapshot);
+    }
+
+    @Override
+    public VersionSnapshot uncachedSnapshot() {
+        return view(stored::uncachedSnapshot);
+    }
+
+    private VersionSnapshot view(Supplier<EngineSnapshot> snapshots) {
         long epochBefore = epoch.get();
 
         Generations knownGenerations = generations;
-        EngineSnapshot snapshot = stored.snapshot();
+        EngineSnapshot snapshot = snapshots.get();
         return epoch.get() == epochBefore
                 ? new VersionSnapshot(
                         snapshot, knownGenerations, new Timestamp(newestWritten.get()))
@@ -319,6 +329,19 @@ public final class VersionEngine implements StorageEngine {
         return sections(family, lower, upper).stream()
                 .mapToLong(part -> stored.estimateBytes(family, part.start(), part.end()))
                 .sum();
+    }
+
+    /// Of WRITE it cuts the newest section, at version prefixes.
+    @Override
+    public List<ByteSlice> cutKeys(
+            Family family, ByteSlice lower, @Nullable ByteSlice upper, long partBytes) {
+        KeyRange section = sections(family, lower, upper).getLast();
+        return stored.cutKeys(family, section.start(), section.end(), partBytes).stream()
+                .map(key ->
+                        family == Family.WRITE
+                                ? VersionKey.prefix(NewestSection.userKey(key))
+                                : key)
+                .toList();
     }
 
     /// Of WRITE it marks the history; see [#markReplaced].

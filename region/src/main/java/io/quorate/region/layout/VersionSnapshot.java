@@ -176,7 +176,8 @@ public final class VersionSnapshot implements EngineSnapshot {
                 stored.cursor(Family.WRITE, keys.start(), keys.end()), generation);
     }
 
-    List<@Nullable ByteSlice> sectionEntries(List<ByteSlice> keys) {
+    /// As [#sectionEntry] for several keys.
+    public List<@Nullable ByteSlice> sectionEntries(List<ByteSlice> keys) {
         List<ByteSlice> storedKeys = new ArrayList<>(keys.size());
         for (ByteSlice key : keys) {
             storedKeys.add(NewestSection.key(key));

@@ -73,7 +73,7 @@ public final class RecordTimes {
     }
 
     /// Whether all records of the replica lie before a timestamp.
-    boolean areAllBefore(Timestamp at) {
+    public boolean areAllBefore(Timestamp at) {
         return latest.get() < at.value();
     }
 

@@ -73,6 +73,10 @@ record FollowerReads(
                     catchUp(header, run.range(), run.read(), deadline)
                             ? reads.runProgram(run, deadline)
                             : null;
+            case RegionRequest.ExportPages export ->
+                    catchUp(header, KeyRange.ALL, export.query().until(), deadline)
+                            ? reads.exports().pages(export, deadline)
+                            : null;
             default -> null;
         };
     }

@@ -23,7 +23,6 @@ import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.RowPrograms;
 import io.quorate.region.api.StorageEngine.Family;
-import io.quorate.region.api.VersionQuery;
 import io.quorate.region.cache.CachedRows;
 import io.quorate.region.cache.ReplicaCache;
 import io.quorate.region.format.LockRecord;
@@ -38,7 +37,6 @@ import io.quorate.region.mvcc.RangeScan;
 import io.quorate.region.mvcc.ReadView;
 import io.quorate.region.mvcc.Retention;
 import io.quorate.region.mvcc.SpanCheck;
-import io.quorate.region.mvcc.VersionScan;
 import io.quorate.region.replica.concurrency.ReadGuard;
 import io.quorate.region.skip.DeadSpans;
 import io.quorate.region.skip.SkippingSnapshot;
@@ -105,6 +103,14 @@ final class ReadPipeline {
     /// Reads whatever is applied here: the caller knows that it is enough.
     ReadPipeline onFollower() {
         return new ReadPipeline(this);
+    }
+
+    boolean isOnFollower() {
+        return isOnFollower;
+    }
+
+    ExportReads exports() {
+        return new ExportReads(context, machine, this);
     }
 
     /// A replica that has applied up to the returned index has every version of the range up to `read`, or its lock. Zero
@@ -470,29 +476,18 @@ final class ReadPipeline {
         return null;
     }
 
-    /// Reads versions in what of the range lies in this region; its beginning must lie here.
-    RegionReply export(RegionRequest.Export request, Deadline deadline) {
-        VersionQuery query = request.query();
+    /// Takes the steps of a read for [ExportReads].
+    ///
+    /// @param awaited the keys whose pending commits it waits for
+    RegionReply export(
+            RegionHeader header,
+            KeyRange awaited,
+            Timestamp until,
+            Supplier<EngineSnapshot> snapshots,
+            Deadline deadline,
+            Function<EngineSnapshot, RegionReply> answer) {
         return read(
-                request.header(),
-                query.until(),
-                () -> guard.obstacle(query.range(), query.until()),
-                deadline,
-                snapshot -> {
-                    Timestamp collected = machine.retention().collected();
-                    if (query.since().isBefore(collected)) {
-                        return new RegionError.Forgotten(collected);
-                    }
-                    KeyRange here = here(query.range(), false);
-                    return here == null
-                            ? new RegionError.KeyNotInRegion(machine.descriptor())
-                            : VersionScan.scan(
-                                    snapshot,
-                                    query,
-                                    here,
-                                    view(query.until(), request.resolved(), List.of()),
-                                    () -> machine.changes().changedSince(snapshot, query.since()));
-                });
+                header, until, () -> guard.obstacle(awaited, until), snapshots, deadline, answer);
     }
 
     /// The locks in a range, which must lie in this region as a whole.
@@ -532,7 +527,7 @@ final class ReadPipeline {
     }
 
     /// What of a range lies in this region; null where the side does not at which reading begins.
-    private @Nullable KeyRange here(KeyRange asked, boolean reverse) {
+    @Nullable KeyRange here(KeyRange asked, boolean reverse) {
         KeyRange here = asked.intersect(machine.descriptor().range());
         boolean begins =
                 reverse
@@ -603,12 +598,22 @@ final class ReadPipeline {
             Supplier<ReadGuard.@Nullable Publication> obstacle,
             Deadline deadline,
             Function<EngineSnapshot, RegionReply> answer) {
+        return read(header, read, obstacle, context.engine()::snapshot, deadline, answer);
+    }
+
+    private RegionReply read(
+            RegionHeader header,
+            Timestamp read,
+            Supplier<ReadGuard.@Nullable Publication> obstacle,
+            Supplier<EngineSnapshot> snapshots,
+            Deadline deadline,
+            Function<EngineSnapshot, RegionReply> answer) {
         long stamp = machine.lifecycle().stamp();
         RegionError refusal = admit(header, read, obstacle, deadline);
         if (refusal != null) {
             return refusal;
         }
-        try (EngineSnapshot snapshot = context.engine().snapshot()) {
+        try (EngineSnapshot snapshot = snapshots.get()) {
             return checked(header, stamp, () -> answer.apply(snapshot));
         }
     }

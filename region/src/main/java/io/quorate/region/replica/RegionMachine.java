@@ -495,10 +495,7 @@ final class RegionMachine implements BatchingMachine {
             Batch batch = new Batch();
             List<Object> results = new ArrayList<>(entries.size());
             for (int i = 0; i < entries.size(); i++) {
-                // Files do not wait for the batch, and must not overtake the locks that they
-                // replace.
-                if ((decoded.get(i) instanceof RegionEntry.Ingest
-                                || batch.size() >= BATCH_WRITES_MAX)
+                if ((beginsBatch(decoded.get(i)) || batch.size() >= BATCH_WRITES_MAX)
                         && batch.size() > 0
                         && !batch.isLost) {
                     write(batch);
@@ -520,6 +517,14 @@ final class RegionMachine implements BatchingMachine {
         } finally {
             lock.unlock();
         }
+    }
+
+    /// Returns whether an entry needs all earlier ones in the engine. Files must not overtake the locks that
+    /// they replace, and splits and merges copy from the [ChangeIndex].
+    private static boolean beginsBatch(@Nullable RegionEntry entry) {
+        return entry instanceof RegionEntry.Ingest
+                || entry instanceof RegionEntry.Split
+                || entry instanceof RegionEntry.Merge(_, MergeStep.Commit _);
     }
 
     private void write(Batch batch) {
@@ -711,7 +716,7 @@ final class RegionMachine implements BatchingMachine {
             retention = retention.max(RegionRecords.retention(engine, source.id()));
             Applied written = RegionRecords.applied(engine, source.id());
             recordTimes.addAll(written.newest());
-            changes.raiseFloor(writes, written.newest());
+            changes.takeOver(writes, source, written.newest(), applied.index());
             applied =
                     applied.withWritten(
                             applied.unswept() + written.unswept(),
@@ -853,6 +858,7 @@ final class RegionMachine implements BatchingMachine {
                         split.isManual() ? MergeState.MANUAL : MergeState.AUTOMATIC);
                 newRegions.add(part);
             }
+            changes.handOver(writes, parts.subList(1, parts.size()));
             return new ApplyResult.Divided(parts);
         }
 

@@ -548,7 +548,11 @@ public final class RegionReplica {
             case RegionRequest.RunProgram run -> open.reads.runProgram(run, deadline);
             case RegionRequest.Export export -> {
                 logDecided(export.query().range(), export.query().until(), deadline);
-                yield open.reads.export(export, deadline);
+                yield open.reads.exports().page(export, deadline);
+            }
+            case RegionRequest.ExportPages export -> {
+                logDecided(export.query().range(), export.query().until(), deadline);
+                yield open.reads.exports().pages(export, deadline);
             }
             case RegionRequest.Ingest ingest ->
                     run(

@@ -37,6 +37,7 @@ public record ReplicaContext(
         Consumer<DecidedLocks> strayDecisions,
         ReplicaMetrics metrics,
         OverdueNotices overdueNotices,
+        ChangedKeysCache changedKeys,
         AtomicLong readFloor) {
 
     public VersionEngine engine() {

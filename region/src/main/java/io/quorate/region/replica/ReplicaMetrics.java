@@ -17,7 +17,9 @@ public record ReplicaMetrics(
         LongAdder staleEntries,
         LongAdder splits,
         LongAdder sweptVersions,
-        LongAdder deadKeys) {
+        LongAdder deadKeys,
+        LongAdder exportRequests,
+        LongAdder exportedBytes) {
     public static ReplicaMetrics of(Metrics metrics) {
         return new ReplicaMetrics(
                 metrics.counter("quorate_region_reads_total"),
@@ -32,6 +34,8 @@ public record ReplicaMetrics(
                 metrics.counter("quorate_region_stale_entries_total"),
                 metrics.counter("quorate_region_splits_total"),
                 metrics.counter("quorate_region_swept_versions_total"),
-                metrics.counter("quorate_region_dead_keys_total"));
+                metrics.counter("quorate_region_dead_keys_total"),
+                metrics.counter("quorate_region_backup_requests_total"),
+                metrics.counter("quorate_region_backup_bytes_total"));
     }
 }

@@ -15,7 +15,8 @@ public final class RequestSteps {
                     RegionRequest.ScanEach _,
                     RegionRequest.RunProgram _,
                     RegionRequest.ScanLocks _,
-                    RegionRequest.Export _ ->
+                    RegionRequest.Export _,
+                    RegionRequest.ExportPages _ ->
                     Step.READ;
             case RegionRequest.PessimisticLock _ -> Step.LOCK_ROWS;
             case RegionRequest.Prewrite _ -> Step.PREWRITE;

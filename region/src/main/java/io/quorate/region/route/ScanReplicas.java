@@ -23,6 +23,8 @@ import io.quorate.region.api.RegionLocation;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionReply.Answer;
 import io.quorate.region.api.RegionRequest;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -36,6 +38,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The choice follows from the region's id, so all gateways agree, and only one node caches a
 /// region's columns. No answer depends on it: a follower reads what the leader would, or refuses.
+///
+/// A backup caches nothing, so it leaves out the leader, and asks one follower after the other.
 public final class ScanReplicas {
     /// The longest round trip to a scan replica. It admits the zones of one site, where the extra
     /// call to the leader takes less time than the rows of a request.
@@ -43,6 +47,9 @@ public final class ScanReplicas {
 
     /// Allows for a follower to catch up, and then to work for as long as a request may.
     private static final long TRY_NANOS = 1_000_000_000L;
+
+    /// Allows for a replica to read its list of changed keys and a file's pages while it is paced.
+    private static final long BACKUP_EXTRA_NANOS = 8_000_000_000L;
 
     /// A node that takes this long to fail a read is avoided for [#AVOID_NANOS]. A prompt refusal,
     /// as after a split, costs too little to give up its cache.
@@ -69,21 +76,19 @@ public final class ScanReplicas {
         this.nearby = nearby;
     }
 
-    /// Returns a region's scan replica. If the leader is not nearby, that is the leader, since a
-    /// follower would have to call it for each request. Null if the leader is unknown.
+    /// Returns the time that a request gets beyond the usual timeouts, on any replica.
+    public static long extraNanos(RegionRequest request) {
+        return request instanceof RegionRequest.ExportPages ? BACKUP_EXTRA_NANOS : 0;
+    }
+
+    /// Returns a region's scan replica. Null if that is the leader, and the leader is unknown.
     public @Nullable NodeId choose(RegionLocation route) {
-        NodeId leader = route.leader();
-        if (leader == null || !ClusterFeature.FOLLOWER_SCANS.isActive(env)) {
-            return leader;
-        }
-        Set<NodeId> near = nearby.get();
-        List<NodeId> replicas = route.region().replicas().stream().sorted().toList();
-        List<NodeId> usable =
-                replicas.stream().filter(node -> near.contains(node) && !isAvoided(node)).toList();
-        if (usable.isEmpty() || !near.contains(leader)) {
-            return leader;
+        List<NodeId> usable = usable(route);
+        if (usable.isEmpty()) {
+            return route.leader();
         }
         // The regions of a split have consecutive ids, so a remainder spreads even a few evenly.
+        List<NodeId> replicas = route.region().replicas().stream().sorted().toList();
         long id = route.region().id().value();
         NodeId first = replicas.get(Math.floorMod(id, replicas.size()));
         return usable.contains(first)
@@ -91,24 +96,58 @@ public final class ScanReplicas {
                 : usable.get(Math.floorMod(id / replicas.size(), usable.size()));
     }
 
-    /// Reads at a region's scan replica, if that is a follower. Null if the leader has to answer.
+    /// Returns the followers of a region in the order in which a backup asks them.
+    public List<NodeId> backupFollowers(RegionLocation route) {
+        List<NodeId> followers = new ArrayList<>(usable(route));
+        followers.remove(route.leader());
+        if (!followers.isEmpty()) {
+            Collections.rotate(
+                    followers, Math.floorMod(route.region().id().value(), followers.size()));
+        }
+        return followers;
+    }
+
+    /// Returns the replicas that may serve a read, by their ids. There are none if the leader is not
+    /// nearby, since a follower would have to call it for each request.
+    private List<NodeId> usable(RegionLocation route) {
+        NodeId leader = route.leader();
+        if (leader == null || !ClusterFeature.FOLLOWER_SCANS.isActive(env)) {
+            return List.of();
+        }
+        Set<NodeId> near = nearby.get();
+        return route.region().replicas().stream()
+                .filter(node -> near.contains(leader) && near.contains(node) && !isAvoided(node))
+                .sorted()
+                .toList();
+    }
+
+    /// Reads at a follower that is chosen for the request. Null if the leader has to answer.
     public @Nullable Answer readOnFollower(
             RegionLocation route, Function<RegionHeader, RegionRequest> request) {
-        NodeId replica = choose(route);
-        if (replica == null || replica.equals(route.leader()) || Cancellation.isWanted()) {
-            return null;
-        }
         RegionDescriptor region = route.region();
         RegionCall call =
                 RegionCall.onAnyReplica(
                         request.apply(new RegionHeader(region.id(), region.epoch())));
-        Answer answer = read(region, replica, call);
-        // Only the leader can wait for the decision of an async commit. It has usually arrived by
-        // now, and a second try keeps the region's rows out of the leader's cache.
-        if (awaitsDecision(answer)) {
-            answer = read(region, replica, call);
+        for (NodeId replica : followersFor(call.request(), route)) {
+            Answer answer = Cancellation.isWanted() ? null : read(region, replica, call);
+            // Only the leader can wait for the decision of an async commit. It has usually arrived
+            // by now, and a second try keeps the region's rows out of the leader's cache.
+            if (awaitsDecision(answer)) {
+                answer = read(region, replica, call);
+            }
+            if (answer != null) {
+                return awaitsDecision(answer) ? null : answer;
+            }
         }
-        return awaitsDecision(answer) ? null : answer;
+        return null;
+    }
+
+    private List<NodeId> followersFor(RegionRequest request, RegionLocation route) {
+        if (request instanceof RegionRequest.ExportPages) {
+            return backupFollowers(route);
+        }
+        NodeId replica = choose(route);
+        return replica == null || replica.equals(route.leader()) ? List.of() : List.of(replica);
     }
 
     private static boolean awaitsDecision(@Nullable Answer answer) {
@@ -138,15 +177,16 @@ public final class ScanReplicas {
     private CallResult<RegionReply> send(NodeId replica, RegionCall call) {
         Trace trace = Trace.current();
         long mark = trace.begin(env);
+        long timeoutNanos = TRY_NANOS + extraNanos(call.request());
         try {
             return local != null && replica.equals(env.node())
-                    ? callOwnStore(local, call, TRY_NANOS)
+                    ? callOwnStore(local, call, timeoutNanos)
                     : env.network()
                             .call(
                                     replica,
                                     RegionServices.REGION,
                                     call,
-                                    Slack.shortenIfSilent(env, replica, TRY_NANOS));
+                                    Slack.shortenIfSilent(env, replica, timeoutNanos));
         } finally {
             trace.end(env, mark, Step.READ, call.request().header().region());
         }

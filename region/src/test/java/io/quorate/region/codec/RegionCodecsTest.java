@@ -11,7 +11,9 @@ import io.quorate.common.codec.CorruptBytes;
 import io.quorate.common.env.NodeId;
 import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.CommittedTxn;
+import io.quorate.region.api.CompressedPage;
 import io.quorate.region.api.Dependency;
+import io.quorate.region.api.ExportedPages;
 import io.quorate.region.api.HeldLock;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.KeyRange;
@@ -285,6 +287,11 @@ class RegionCodecsTest {
                                 new Timestamp(5),
                                 100),
                         List.of(new Timestamp(4))),
+                new RegionRequest.ExportPages(
+                        HEADER,
+                        new VersionQuery(range, START, LATER, false, 100),
+                        List.of(START),
+                        900),
                 new RegionRequest.Load(HEADER, new LoadPage(OTHER, KEY), START, true),
                 new RegionRequest.Ingest(
                         HEADER, new VersionPage(OTHER), new Timestamp(2), new Timestamp(4)),
@@ -314,6 +321,11 @@ class RegionCodecsTest {
                                         new Timestamp(4),
                                         false,
                                         1))),
+                new RegionReply.Pages(
+                        null,
+                        new ExportedPages(
+                                List.of(new CompressedPage(OTHER, 70, 3, KEY, OTHER)),
+                                List.of(new VersionQuery(KeyRange.ALL, START, LATER, true, 1)))),
                 new RegionReply.Rows(null, List.of(new RegionReply.KeyValue(KEY, OTHER)), OTHER),
                 new RegionReply.Rows(new KeyError.Locked(LOCK), List.of(), null),
                 new RegionReply.Prewritten(null, START, LATER),

@@ -29,6 +29,7 @@ import io.quorate.region.format.VersionKey;
 import io.quorate.region.format.WriteRecord;
 import io.quorate.region.layout.Converted;
 import io.quorate.region.layout.VersionEngine;
+import io.quorate.region.mvcc.ChangedKeys;
 import io.quorate.region.mvcc.DecidedLocks;
 import io.quorate.region.mvcc.HeldLocks;
 import io.quorate.region.mvcc.MvccReader;
@@ -207,7 +208,8 @@ final class ScriptWorld {
                 new VersionQuery(KeyRange.ALL, Timestamp.ZERO, view.read(), false, 1 << 20);
         try (EngineSnapshot snapshot = engine.snapshot()) {
             KeyError error =
-                    VersionScan.scan(snapshot, query, KeyRange.ALL, view, List::of).error();
+                    VersionScan.scan(snapshot, query, KeyRange.ALL, view, () -> ChangedKeys.NONE)
+                            .error();
             return List.of(error == null ? "ok" : show(error));
         }
     }
@@ -559,6 +561,7 @@ final class ScriptWorld {
                     RegionReply.Collected _,
                     RegionReply.Resolved _,
                     RegionReply.Exported _,
+                    RegionReply.Pages _,
                     RegionReply.Loaded _,
                     RegionReply.ProgramResult _ ->
                     throw new IllegalArgumentException("no command answers " + answer);

@@ -200,8 +200,12 @@ class StorageBudgetsTest {
                                                     KeyRange.ALL,
                                                     new ReadView(table.now(), List.of()),
                                                     () ->
-                                                            table.changes.changedSince(
-                                                                    snapshot, since))
+                                                            table.changes.read(
+                                                                    snapshot,
+                                                                    KeyRange.ALL,
+                                                                    since,
+                                                                    table.now(),
+                                                                    1 << 20))
                                             .result()
                                             .page()
                                             .cursor();

@@ -164,7 +164,8 @@ class UncachedReadsTest {
         try (EngineSnapshot old = engine.snapshot()) {
             NavigableMap<ByteSlice, ByteSlice> oldModel = new TreeMap<>(model);
             change(engine, from);
-            try (EngineSnapshot now = engine.snapshot()) {
+            try (EngineSnapshot now =
+                    round % 3 == 0 ? engine.uncachedSnapshot() : engine.snapshot()) {
                 boolean isOld = random.nextInt(3) == 0;
                 EngineSnapshot snapshot = isOld ? old : now;
                 NavigableMap<ByteSlice, ByteSlice> expected = isOld ? oldModel : model;

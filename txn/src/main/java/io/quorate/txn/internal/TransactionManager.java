@@ -1,5 +1,6 @@
 package io.quorate.txn.internal;
 
+import io.quorate.region.api.ExportedPages;
 import io.quorate.region.api.VersionQuery;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.PageLoader;
@@ -56,6 +57,10 @@ public interface TransactionManager {
     ///
     /// @param query its `until` is even, and not after the oracle's time
     VersionQuery.Result export(VersionQuery query);
+
+    /// As [#export], for a backup. A replica reads and compresses pages until they fill `roomBytes`, and
+    /// paces that as maintenance. It is a follower if possible.
+    ExportedPages exportPages(VersionQuery query, int roomBytes);
 
     /// The deadlock detector, for waits that are not for row locks.
     WaitGraph waitGraph();

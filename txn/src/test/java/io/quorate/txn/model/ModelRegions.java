@@ -96,7 +96,10 @@ public final class ModelRegions {
             case RegionRequest.TxnHeartbeat beat -> List.of(beat.primary());
             case RegionRequest.ScanLocks scan -> List.of(scan.range().start());
             case RegionRequest.Split split -> split.at();
-            case RegionRequest.Export _, RegionRequest.Ingest _, RegionRequest.Load _ ->
+            case RegionRequest.Export _,
+                    RegionRequest.ExportPages _,
+                    RegionRequest.Ingest _,
+                    RegionRequest.Load _ ->
                     throw new UnsupportedOperationException("the model has no backups");
             case RegionRequest.Destroy destroy -> List.of(destroy.range().start());
             case RegionRequest.TransferLeader _, RegionRequest.Collect _ -> List.of();

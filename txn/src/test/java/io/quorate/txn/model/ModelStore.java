@@ -72,7 +72,10 @@ public final class ModelStore {
                     throw Check.unreachable("the model has no pending versions");
             case RegionRequest.Split _ -> throw Check.unreachable("no coordinator splits");
             case RegionRequest.TransferLeader _ -> throw Check.unreachable("nor moves leaders");
-            case RegionRequest.Export _, RegionRequest.Ingest _, RegionRequest.Load _ ->
+            case RegionRequest.Export _,
+                    RegionRequest.ExportPages _,
+                    RegionRequest.Ingest _,
+                    RegionRequest.Load _ ->
                     throw new UnsupportedOperationException("the model has no backups");
             case RegionRequest.Collect _, RegionRequest.Destroy _ ->
                     throw Check.unreachable("nor lets the past go");

@@ -75,6 +75,11 @@ public abstract class PlainRegionClient implements RegionClient {
     }
 
     @Override
+    public @Nullable NodeId backupReplicaOf(RegionLocation location) {
+        return location.leader();
+    }
+
+    @Override
     public @Nullable StaleSnapshot staleSnapshot() {
         return null;
     }

@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.Codec;
 import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.Fixed;
+import io.quorate.region.api.CompressedPage;
 import io.quorate.region.api.KeyRange;
 import java.util.List;
 
@@ -24,7 +25,7 @@ public record Block(
         ByteSlice first,
         ByteSlice last) {
     /// What a version takes in a region besides its key and value.
-    public static final int VERSION_BYTES = 40;
+    public static final int VERSION_BYTES = CompressedPage.VERSION_BYTES;
 
     static final Codec<List<Block>> LIST = Codecs.list(Block.class);
 

@@ -1,11 +1,10 @@
 package io.quorate.server.backup.format;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.check.Check;
-import io.quorate.common.codec.BlockCompression;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.Codecs;
 import io.quorate.common.env.RandomSource;
+import io.quorate.region.api.CompressedPage;
 import io.quorate.region.api.VersionPage;
 import io.quorate.region.internal.SizeLimits;
 import java.io.IOException;
@@ -37,17 +36,15 @@ public final class PageWriter {
 
     /// @param page not empty
     public Block add(VersionPage page) {
-        VersionPage.Cursor cursor = page.cursor();
-        Check.that(cursor.next(), "a block has a version");
-        ByteSlice first = SizeLimits.shortLowerBound(cursor.key());
-        int versions = 1;
-        while (cursor.next()) {
-            versions++;
-        }
+        return add(CompressedPage.of(page));
+    }
+
+    public Block add(CompressedPage page) {
         int offset = bytes.length();
-        ByteSlice stored = append(BlockCompression.compress(page.bytes()));
-        int length = page.bytes().length();
-        Block.Totals totals = new Block.Totals(versions, stored.length(), length, length);
+        ByteSlice stored = append(page.bytes());
+        Block.Totals totals =
+                new Block.Totals(
+                        page.versions(), stored.length(), page.pageBytes(), page.pageBytes());
         pages.add(
                 new Block(
                         file.name(),
@@ -56,8 +53,8 @@ public final class PageWriter {
                         DataFile.checksum(stored),
                         0,
                         totals,
-                        first,
-                        SizeLimits.shortUpperBound(cursor.key())));
+                        SizeLimits.shortLowerBound(page.firstKey()),
+                        SizeLimits.shortUpperBound(page.lastKey())));
         return pages.getLast();
     }
 

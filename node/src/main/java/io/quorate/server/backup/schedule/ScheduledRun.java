@@ -28,7 +28,7 @@ final class ScheduledRun {
     static final String FAILURES = "quorate_server_backup_failures_total";
 
     private static final Logger log = LoggerFactory.getLogger(ScheduledRun.class);
-    private static final int PARALLEL = 2;
+    private static final int PARALLEL = 4;
     private static final String WARNING = "warning: ";
 
     private final Env env;

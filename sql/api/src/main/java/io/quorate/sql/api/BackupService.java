@@ -2,6 +2,7 @@ package io.quorate.sql.api;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.Fixed;
+import io.quorate.region.api.ExportedPages;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.VersionPage;
 import io.quorate.region.api.VersionQuery;
@@ -20,8 +21,14 @@ public interface BackupService {
     /// @param parent the backup that an incremental one follows; null for a full one
     Plan begin(long backup, @Nullable Point parent, long holdMillis);
 
-    /// Throws SNAPSHOT_TOO_OLD if garbage collection may have removed a part of the answer.
+    /// Reads one page, for the drivers of 0.7.0. Throws SNAPSHOT_TOO_OLD if garbage collection may have
+    /// removed a part of the answer.
     VersionQuery.Result export(VersionQuery query);
+
+    /// Reads the pages of one file. Throws as [#export] does.
+    ///
+    /// @param queries at least one, in key order
+    ExportedPages exportFile(List<VersionQuery> queries);
 
     /// Keeps all versions after the point for that long from now, instead of what was held for its backup.
     void hold(Point point, long millis);
@@ -72,6 +79,6 @@ public interface BackupService {
 
     /// @param nextId above all object ids at `at`
     /// @param spans what is to be read, in key order
-    /// @param boundaries the keys at which regions begin, ascending
+    /// @param boundaries the keys at which regions and the parts of large ones begin, ascending
     record Plan(Timestamp at, long nextId, List<Span> spans, List<ByteSlice> boundaries) {}
 }

@@ -10,6 +10,7 @@ import io.quorate.common.codec.Fixed;
 import io.quorate.common.codec.Tag;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.ExportedPages;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.VersionPage;
 import io.quorate.region.api.VersionQuery;
@@ -27,6 +28,7 @@ public final class BackupWire implements BackupService {
     private static final Codec<Call> CALL = Codecs.versioned(1, Call.class);
     private static final Codec<ByteSlice> BYTES = Codecs.of(ByteSlice.class);
     private static final Codec<VersionQuery.Result> PAGE = Codecs.of(VersionQuery.Result.class);
+    private static final Codec<ExportedPages> FILE = Codecs.of(ExportedPages.class);
 
     /// The ranges of a backup are prefixes, so each has an end.
     private static final Codec<KeyRange> RANGE = Codecs.record(KeyRange.class).with("end", BYTES);
@@ -66,6 +68,9 @@ public final class BackupWire implements BackupService {
     @Tag(9)
     record ClockHistory() implements Call {}
 
+    @Tag(16)
+    record ExportFile(List<VersionQuery> queries) implements Call {}
+
     @Tag(32)
     record RestorePart(ByteSlice part) implements Call {}
 
@@ -98,6 +103,8 @@ public final class BackupWire implements BackupService {
             case Begin(long backup, Point parent, long holdMillis) ->
                     PLAN.write(service.begin(backup, parent, holdMillis), reply);
             case Export(VersionQuery query) -> PAGE.write(service.export(query), reply);
+            case ExportFile(List<VersionQuery> queries) ->
+                    FILE.write(service.exportFile(queries), reply);
             case Hold(Point point, long millis) -> service.hold(point, millis);
             case Release(long backup) -> service.release(backup);
             case BeginRestore(Point point, long nextId, VersionPage catalog) ->
@@ -123,6 +130,20 @@ public final class BackupWire implements BackupService {
     @Override
     public VersionQuery.Result export(VersionQuery query) {
         return PAGE.read(call(new Export(query)));
+    }
+
+    @Override
+    public ExportedPages exportFile(List<VersionQuery> queries) {
+        try {
+            return FILE.read(call(new ExportFile(queries)));
+        } catch (QuorateException refused) {
+            // The answer of a release that has no such call.
+            if (refused.code() != ErrorCode.PROTOCOL_VIOLATION) {
+                throw refused;
+            }
+            return ExportedPages.fillFile(
+                    queries, (query, _) -> ExportedPages.of(export(query)), () -> true);
+        }
     }
 
     @Override

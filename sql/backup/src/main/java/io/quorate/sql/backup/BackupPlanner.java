@@ -1,13 +1,17 @@
 package io.quorate.sql.backup;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.NodeId;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionClient;
 import io.quorate.region.api.RegionLocation;
 import io.quorate.region.api.VersionPage;
 import io.quorate.region.api.VersionQuery;
+import io.quorate.region.internal.RangeCuts;
 import io.quorate.sql.api.BackupService;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -29,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// Chooses the timestamp and the key ranges of a backup. The ranges are those that the catalog names at some time that
 /// the backup covers, which leaves out dropped and temporary tables and uncommitted bulk loads.
 record BackupPlanner(
+        Env env,
         TransactionManager transactions,
         CatalogStore store,
         ClusterMeta meta,
@@ -37,6 +42,9 @@ record BackupPlanner(
 
     /// Asking more regions one by one would outlast the call. Outdated boundaries only make some tasks remote.
     private static final int ASKED_REGIONS_MAX = 20_000;
+
+    /// A full backup of fewer regions cuts the large ones into lanes, to keep its workers busy.
+    private static final int CUT_REGIONS_MAX = 32;
 
     /// See [BackupService#begin].
     BackupService.Plan begin(long backup, BackupService.@Nullable Point parent, long holdMillis) {
@@ -61,13 +69,31 @@ record BackupPlanner(
                         });
         List<BackupService.Span> spans =
                 spans(parent == null ? at : parent.at(), at, parent == null);
-        return new BackupService.Plan(at, meta.allocateIds(1), spans, boundaries());
+        return new BackupService.Plan(at, meta.allocateIds(1), spans, boundaries(parent == null));
     }
 
     List<ByteSlice> boundaries() {
+        return boundaries(false);
+    }
+
+    private List<ByteSlice> boundaries(boolean cutsRegions) {
         List<RegionLocation> known = regions.locationsOf(KeyRange.ALL);
-        return (known.size() > ASKED_REGIONS_MAX ? known : regions.askLeadersOf(KeyRange.ALL))
-                .stream().map(each -> each.region().range().start()).distinct().sorted().toList();
+        List<RegionLocation> all =
+                known.size() > ASKED_REGIONS_MAX ? known : regions.askLeadersOf(KeyRange.ALL);
+        boolean asksForCuts =
+                cutsRegions
+                        && all.size() < CUT_REGIONS_MAX
+                        && ClusterFeature.BACKUP_PAGES.isActive(env);
+        SortedSet<ByteSlice> keys = new TreeSet<>();
+        for (RegionLocation location : all) {
+            KeyRange range = location.region().range();
+            keys.add(range.start());
+            NodeId leader = location.leader();
+            if (asksForCuts && leader != null) {
+                keys.addAll(RangeCuts.of(env, leader, range));
+            }
+        }
+        return List.copyOf(keys);
     }
 
     /// An index that appears after `since` is new, since a bulk load writes its rows long before the catalog names them.

@@ -7,6 +7,8 @@ import io.quorate.common.env.Env;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.event.Events;
+import io.quorate.common.internal.Deadline;
+import io.quorate.region.api.ExportedPages;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionClient;
 import io.quorate.region.api.VersionPage;
@@ -32,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 
 /// A node's [BackupService], and what backups and restores ask of garbage collection and of new connections.
 public final class Backups implements BackupService {
+    /// A file ends early after this time, so that its call is answered before the driver gives up.
+    private static final long FILE_NANOS = 10_000_000_000L;
+
     private final Env env;
     private final TransactionManager transactions;
     private final OwnTransactions own;
@@ -68,7 +73,7 @@ public final class Backups implements BackupService {
         this.regions = regions;
         this.meta = meta;
         CatalogStore store = schemas.store();
-        planner = new BackupPlanner(transactions, store, meta, regions);
+        planner = new BackupPlanner(env, transactions, store, meta, regions);
         restores = new Restores(env, transactions, oracle, meta, schemas, sessions, regions);
         partialRestores =
                 new PartialRestores(env, own, meta, store, schemaSessions, restores, regions);
@@ -106,6 +111,22 @@ public final class Backups implements BackupService {
 
     @Override
     public VersionQuery.Result export(VersionQuery query) {
+        requireValid(query);
+        return Cancellation.callAsMaintenance(env, () -> transactions.export(query));
+    }
+
+    @Override
+    public ExportedPages exportFile(List<VersionQuery> queries) {
+        if (queries.isEmpty()) {
+            throw new QuorateException(ErrorCode.PROTOCOL_VIOLATION, "a backup file needs a query");
+        }
+        queries.forEach(this::requireValid);
+        Deadline deadline = Deadline.exactlyIn(env, FILE_NANOS);
+        return ExportedPages.fillFile(
+                queries, transactions::exportPages, () -> deadline.leftNanos() > 0);
+    }
+
+    private void requireValid(VersionQuery query) {
         // A region would place its later commits after a timestamp that the oracle has not reached.
         if (query.range().isEmpty()
                 || query.since().isAfter(query.until())
@@ -116,7 +137,6 @@ public final class Backups implements BackupService {
                     ErrorCode.PROTOCOL_VIOLATION,
                     "a backup reads a range of keys at a past timestamp");
         }
-        return Cancellation.callAsMaintenance(env, () -> transactions.export(query));
     }
 
     @Override

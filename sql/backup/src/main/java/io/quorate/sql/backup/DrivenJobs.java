@@ -52,7 +52,7 @@ public final class DrivenJobs {
     }
 
     JobControl.Status exchange(JobControl.Update update, long role) {
-        Driven created = new Driven();
+        Driven created = new Driven(update.kind());
         Driven driven =
                 Objects.requireNonNullElse(byDriver.putIfAbsent(update.driver(), created), created);
         if (driven == created) {
@@ -89,6 +89,7 @@ public final class DrivenJobs {
     }
 
     private final class Driven {
+        private final JobSpec.Kind kind;
         private final Promise<Job> started = new Promise<>();
         private final Promise<Boolean> ended = new Promise<>();
 
@@ -103,6 +104,10 @@ public final class DrivenJobs {
 
         private volatile long heardNanos = env.clock().nanos();
         private volatile @Nullable QuorateException failure;
+
+        Driven(JobSpec.Kind kind) {
+            this.kind = kind;
+        }
 
         boolean isForgotten() {
             return ended.isDone() && env.clock().nanos() - heardNanos > REMEMBERED_NANOS;
@@ -160,7 +165,10 @@ public final class DrivenJobs {
         private NodeId placeOf(TaskQueue queue, JobControl.Assignment task) {
             ByteSlice key = task.key();
             if (key != null) {
-                return queue.leaderOf(new KeyRange(key, key.successor()));
+                KeyRange range = new KeyRange(key, key.successor());
+                return kind == JobSpec.Kind.BACKUP
+                        ? queue.backupReplicaOf(range)
+                        : queue.leaderOf(range);
             }
             List<NodeId> members = nodes.get();
             return members.get(Math.floorMod(task.id(), members.size()));

@@ -144,6 +144,12 @@ public final class TaskQueue {
                         .orElse(env.node());
     }
 
+    /// Returns the node that reads a range's first region for a backup, or [#leaderOf] if that is lost.
+    public NodeId backupReplicaOf(KeyRange range) {
+        NodeId replica = regions.backupReplicaOf(regions.locationsOf(range).getFirst());
+        return replica == null || isLost(replica) ? leaderOf(range) : replica;
+    }
+
     /// Runs the submitted tasks, and those that their callbacks submit. Throws the first error of a task that another
     /// attempt would not mend; the job must then end.
     public void awaitAll() {

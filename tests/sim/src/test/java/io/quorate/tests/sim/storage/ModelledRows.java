@@ -3,11 +3,21 @@ package io.quorate.tests.sim.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.BlockCompression;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.CommitProtocol;
+import io.quorate.region.api.CompressedPage;
+import io.quorate.region.api.ExportedPages;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LoadPage;
+import io.quorate.region.api.LockKind;
+import io.quorate.region.api.Mutation;
+import io.quorate.region.api.RegionClient.SendResult;
+import io.quorate.region.api.RegionHeader;
+import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.RowLock;
 import io.quorate.region.api.VersionPage;
 import io.quorate.region.api.VersionQuery;
@@ -22,6 +32,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -100,7 +111,65 @@ final class ModelledRows {
         change(Stream.generate(this::anyKey).limit(4).distinct().sorted().toList());
     }
 
-    private void change(List<ByteSlice> locked) {
+    /// Changes a few rows as a coordinator does that dies once its primary key is committed.
+    void changeLeavingLocks() {
+        SortedMap<ByteSlice, Optional<ByteSlice>> writes = randomWrites();
+        if (Objects.equals(attempt(node -> commitPrimary(node, writes)), true)) {
+            events.accept("locks left");
+        } else {
+            commit(writes, List.of());
+        }
+        record(writes);
+    }
+
+    /// Returns whether the transaction is certainly committed.
+    private static boolean commitPrimary(
+            Cluster.Node node, SortedMap<ByteSlice, Optional<ByteSlice>> writes) {
+        Timestamp start = node.tso().oracle().next();
+        ByteSlice primary = writes.firstKey();
+        for (ByteSlice key : writes.keySet()) {
+            Optional<ByteSlice> value = writes.get(key);
+            Mutation mutation =
+                    new Mutation(
+                            value.isPresent() ? LockKind.PUT : LockKind.DELETE,
+                            key,
+                            value.orElse(ByteSlice.EMPTY),
+                            false,
+                            false,
+                            start);
+            Function<RegionHeader, RegionRequest> prewrite =
+                    header ->
+                            new RegionRequest.Prewrite(
+                                    header,
+                                    List.of(mutation),
+                                    primary,
+                                    start,
+                                    Timestamp.ZERO,
+                                    500,
+                                    false,
+                                    Timestamp.MAX,
+                                    CommitProtocol.TWO_PHASE,
+                                    List.of(),
+                                    0);
+            if (!succeeds(node, key, prewrite)) {
+                return false;
+            }
+        }
+        Timestamp commit = node.tso().oracle().next();
+        return succeeds(
+                node,
+                primary,
+                header -> new RegionRequest.Commit(header, List.of(primary), start, commit));
+    }
+
+    private static boolean succeeds(
+            Cluster.Node node, ByteSlice key, Function<RegionHeader, RegionRequest> request) {
+        return node.router().send(key, 30 * POLL_NANOS, request)
+                        instanceof SendResult.Answered(RegionReply.Answer answer)
+                && answer.error() == null;
+    }
+
+    private SortedMap<ByteSlice, Optional<ByteSlice>> randomWrites() {
         SortedMap<ByteSlice, Optional<ByteSlice>> writes = new TreeMap<>();
         for (int left = 1 + random.nextInt(6); left > 0; left--) {
             writes.put(
@@ -109,6 +178,11 @@ final class ModelledRows {
                             ? Optional.empty()
                             : Optional.of(value(ROW_BYTES.get(random.nextInt(ROW_BYTES.size())))));
         }
+        return writes;
+    }
+
+    private void change(List<ByteSlice> locked) {
+        SortedMap<ByteSlice, Optional<ByteSlice>> writes = randomWrites();
         Timestamp commit = commit(writes, locked);
         record(writes);
         if (commit != null && states.size() > 1) {
@@ -153,6 +227,64 @@ final class ModelledRows {
             assertSame(restored, now);
             events.accept("incremental export");
         }
+    }
+
+    /// Exports a recent period as a backup does, with each request on any node. Unless the period is
+    /// collected or a node fails, the versions must give the rows of each known state in it.
+    void checkBackup() {
+        int last = Math.max(0, states.size() - 1 - (random.chance(0.7) ? 0 : random.nextInt(10)));
+        State base = states.get(Math.max(0, last - random.nextInt(25)));
+        Timestamp until = states.get(last).at();
+        boolean withBase = random.chance(0.2);
+        int pageBytes = 1 + random.nextInt(random.chance(0.5) ? 300 : 20_000);
+        SortedMap<ByteSlice, NavigableMap<Timestamp, Optional<ByteSlice>>> versions =
+                exportPages(new VersionQuery(range, base.at(), until, withBase, pageBytes));
+        if (versions == null) {
+            return;
+        }
+        for (State state : history()) {
+            if (!state.at().isBefore(base.at()) && !state.at().isAfter(until)) {
+                SortedMap<ByteSlice, ByteSlice> restored =
+                        withBase ? new TreeMap<>() : new TreeMap<>(base.rows());
+                versions.forEach((key, ofKey) -> {
+                    var visible = ofKey.floorEntry(state.at());
+                    if (visible != null) {
+                        restored.compute(key, (_, _) -> visible.getValue().orElse(null));
+                    }
+                });
+                assertSame(restored, state);
+            }
+        }
+        events.accept(withBase ? "backup with base values" : "backup");
+    }
+
+    /// Returns the versions by key and timestamp, or null if a request fails.
+    private @Nullable SortedMap<ByteSlice, NavigableMap<Timestamp, Optional<ByteSlice>>>
+            exportPages(VersionQuery query) {
+        SortedMap<ByteSlice, NavigableMap<Timestamp, Optional<ByteSlice>>> versions =
+                new TreeMap<>();
+        for (List<VersionQuery> rest = List.of(query); !rest.isEmpty(); ) {
+            VersionQuery next = rest.getFirst();
+            int roomBytes = 1 + random.nextInt(8 * query.bytesMax());
+            ExportedPages pages = attempt(node -> node.transactions().exportPages(next, roomBytes));
+            if (pages == null) {
+                return null;
+            }
+            for (CompressedPage page : pages.pages()) {
+                ByteSlice bytes = BlockCompression.decompress(page.bytes(), page.pageBytes());
+                for (VersionPage.Cursor each = new VersionPage(bytes).cursor(); each.next(); ) {
+                    var ofKey = versions.computeIfAbsent(each.key(), _ -> new TreeMap<>());
+                    ofKey.put(each.commit(), Optional.ofNullable(each.value()));
+                    assertThat(versions.lastKey()).isEqualTo(each.key());
+                    assertThat(ofKey.firstKey()).isEqualTo(each.commit());
+                }
+            }
+            rest = pages.rest();
+            world.env()
+                    .tasks()
+                    .sleepNanos(random.chance(0.1) ? random.between(0, 3 * POLL_NANOS) : 0);
+        }
+        return versions;
     }
 
     void checkPresent() {
