@@ -92,7 +92,7 @@ A name that ends in `_total` is a counter, and a duration is a histogram.
 """
 # Built-in types and functions
 
-They have the arguments and the meaning that PostgreSQL 15 gives them, with these [differences](postgresql/compatibility.md).
+They have the arguments and the meaning that PostgreSQL 15 gives them, with these [differences](../compatibility.md).
 The lists include the functions behind operators and casts, and those that need an [extension](postgresql/extensions.md).
 """);
         page.append("\n## Types\n\n").append(list(types));

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /// The system relations as a whole: they are PostgreSQL's, and they leave users' names and tools alone.
 final class WholeCatalogTest {
-    private static final Path MANUAL = Path.of("../../docs/reference/postgresql/compatibility.md");
+    private static final Path MANUAL = Path.of("../../docs/compatibility.md");
 
     /// The columns whose type differs from PostgreSQL's, with both types. No value has the type
     /// `anyarray` here, and the relations with the other types never have rows.
@@ -124,17 +124,15 @@ final class WholeCatalogTest {
 
     @Test
     void theManualListsExactlyTheRelationsWithoutRows() throws IOException {
-        String table =
+        String list =
                 Files.readString(MANUAL)
                         .split("These relations never have rows:\n\n", 2)[1]
                         .split("\n\n", 2)[0];
-        // `pg_stats` is named as the place where something is shown.
         List<String> patterns =
                 Pattern.compile("`([a-z_*]+)`")
-                        .matcher(table)
+                        .matcher(list)
                         .results()
                         .map(each -> each.group(1).replace("*", ".*"))
-                        .filter(each -> !each.equals("pg_stats"))
                         .toList();
         Statements.run(session, "ALTER DATABASE quorate POSTGRES_VERSION 18");
         Catalog catalog = requireNonNull(engine.currentCatalog());

@@ -68,9 +68,9 @@ class ManualTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"compatibility.md, 15", "postgresql-18.md, 18"})
+    @CsvSource({"compatibility.md, 15", "reference/postgresql/postgresql-18.md, 18"})
     void missingFeaturesFailAsListed(String name, int version) throws Exception {
-        Path page = ROOT.resolve("docs/reference/postgresql").resolve(name);
+        Path page = ROOT.resolve("docs").resolve(name);
         String database = "missing" + version;
         try (Connection connection = cluster.connect()) {
             Rows.execute(
@@ -130,6 +130,7 @@ class ManualTest {
     @CsvSource({
         "transactions.md, 2100",
         "schema-changes.md, 900",
+        "compatibility.md, 2400",
         "security.md, 1400",
         "replication.md, 1300",
         "cluster.md, 2200",

@@ -6,7 +6,7 @@ import io.quorate.sql.compare.Chance;
 import java.util.ArrayList;
 import java.util.List;
 
-/// DDL, without the forms that `docs/reference/postgresql/compatibility.md` lists as missing.
+/// DDL, without the forms that `docs/compatibility.md` lists as missing.
 final class SchemaStatements {
     private final Chance random;
     private final Fragments sql;
