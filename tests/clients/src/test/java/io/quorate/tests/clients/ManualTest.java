@@ -140,6 +140,7 @@ class ManualTest {
         "table-design.md, 1700",
         "labs.md, 1000",
         "sql-additions.md, 700",
+        "guides/junit.md, 450",
         "guides/moving-in.md, 1700",
         "guides/upgrading.md, 2000",
         "internals/cluster.md, 1500"
@@ -175,7 +176,7 @@ class ManualTest {
                 List.of(
                         "CHANGELOG.md",
                         "docs/reference/operations/install.md",
-                        "docs/reference/applications/embedded.md",
+                        "docs/guides/junit.md",
                         "examples/junit/pom.xml")) {
             assertThat(ROOT.resolve(file)).content().contains(release);
         }
