@@ -140,6 +140,7 @@ class ManualTest {
         "table-design.md, 1700",
         "labs.md, 1000",
         "sql-additions.md, 700",
+        "guides/application.md, 1000",
         "guides/junit.md, 450",
         "guides/moving-in.md, 1700",
         "guides/upgrading.md, 2000",
