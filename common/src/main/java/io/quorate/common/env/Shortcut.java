@@ -1,6 +1,6 @@
 package io.quorate.common.env;
 
-/// Optional paths that skip a timestamp, lock or round trip; `docs/internals/shortcuts.md` says why each is safe.
+/// Optional paths that skip a timestamp, lock or round trip; `docs/internals/transactions.md` says why each is safe.
 /// No answer depends on whether one is taken, so simulations decline them at random.
 public enum Shortcut {
     /// A READ COMMITTED query of one key reads its newest version.

@@ -2,7 +2,7 @@
 ///
 /// A node reads its copy, and grants KEY SHARE on its keys, only under a read lease. A transaction revokes all leases of a table
 /// before it commits a write to it, or locks one of its keys for UPDATE. Without a lease the table is used like any other. See
-/// `docs/internals/reference-tables.md`.
+/// `docs/internals/transactions.md`.
 @NullMarked
 package io.quorate.txn.reference;
 

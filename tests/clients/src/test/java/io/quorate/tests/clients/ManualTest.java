@@ -144,6 +144,7 @@ class ManualTest {
         "guides/junit.md, 450",
         "guides/moving-in.md, 1700",
         "guides/upgrading.md, 2000",
+        "internals/transactions.md, 3300",
         "internals/cluster.md, 1500"
     })
     void pagesKeepTheirBudgets(String page, int wordsMax) throws IOException {
