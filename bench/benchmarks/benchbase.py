@@ -4,6 +4,8 @@ Build BenchBase with its profile `postgres`, and unpack the archive. Each worklo
 configuration, and runs at READ COMMITTED without a rate limit. The rate is BenchBase's throughput, which includes
 failed transactions. At --scale 1 the workloads have the scale factors that the report lists. These are no TPC results.
 
+Quorate warms up with each workload before the first round, because its three JVMs need minutes to compile.
+
 Fails if Quorate raises a SQLSTATE that PostgreSQL does not raise in that workload. Answers and data are not checked.
 """
 
@@ -12,7 +14,8 @@ import re
 import statistics
 import tempfile
 from argparse import ArgumentTypeError
-from collections import Counter
+from collections import Counter, defaultdict
+from itertools import product
 from pathlib import Path
 from xml.etree import ElementTree
 
@@ -39,39 +42,43 @@ BENCHBASE = Option("--benchbase", built_copy, "DIR", "the folder with benchbase.
 
 def measure(run: Run) -> None:
     systems = (run.start_quorate(), run.start_postgres())
-    rows: list[list[str]] = []
-    ratios: list[float] = []
-    own_errors: list[str] = []
-    for name in run.workloads:
-        progress(f"Loading {name}")
-        for system in systems:
-            system.sql(f"create database {name}")
-            benchbase(run, system, name, "--create=true", "--load=true")
-            system.sql(f"\\connect {name}\nvacuum analyze")
-        rates: dict[System, list[float]] = {system: [] for system in systems}
-        errors: dict[System, Counter[str]] = {system: Counter() for system in systems}
-        for number in range(run[ROUNDS]):
-            for system in systems:
-                warm_up = run[WARM_UP] if number == 0 and system is systems[0] else 0
-                with run.alone(system), tempfile.TemporaryDirectory(dir=run.folder) as results:
-                    log = benchbase(run, system, name, "--execute=true", "--directory", results, warm_up_seconds=warm_up)
-                    summary = json.loads(next(Path(results).glob("*.summary.json")).read_text())
-                rates[system].append(summary["Throughput (requests/second)"])
-                errors[system].update(re.findall(r"will not be retried\.\.\. sql state \[(\w+)]", log))
-                progress(f"Round {number + 1}, {name}, {system.name}: {rates[system][-1]:.0f}")
-        ours, theirs = (statistics.median(rates[system]) for system in systems)
-        ratios.append(ours / theirs)
-        rows.append([f"`{name}`", f"{scale_factor(run, name):g}", *(median_with_range(rates[system]) for system in systems),
-                     f"{ratios[-1]:.2f}", *(failures(errors[system]) for system in systems)])
-        own_errors += (f"{sqlstate} in {name}" for sqlstate in errors[systems[0]] if sqlstate not in errors[systems[1]])
+    for name, system in product(run.workloads, systems):
+        progress(f"Loading {name}, {system.name}")
+        system.sql(f"create database {name}")
+        benchbase(run, system, name, "--create=true", "--load=true")
+        system.sql(f"\\connect {name}\nvacuum analyze")
+    for name in run.workloads if run[WARM_UP] else ():
+        progress(f"Warming up with {name}")
+        throughput(run, systems[0], name, run[WARM_UP])
+
+    rates: dict[tuple[str, System], list[float]] = defaultdict(list)
+    errors: dict[tuple[str, System], Counter[str]] = defaultdict(Counter)
+    for number, name, system in product(range(run[ROUNDS]), run.workloads, systems):
+        rate, failed = throughput(run, system, name, run[SECONDS])
+        rates[name, system].append(rate)
+        errors[name, system].update(failed)
+        progress(f"Round {number + 1}, {name}, {system.name}: {rate:.0f}")
+
+    ratios = [statistics.median(rates[name, systems[0]]) / statistics.median(rates[name, systems[1]]) for name in run.workloads]
+    rows = [[f"`{name}`", f"{scale_factor(run, name):g}", *(median_with_range(rates[name, system]) for system in systems),
+             f"{ratio:.2f}", *(failures(errors[name, system]) for system in systems)] for name, ratio in zip(run.workloads, ratios)]
     print_table([f"Transactions a second, {run[CLIENTS]} terminals", "Scale factor", "Quorate", "PostgreSQL", "× PostgreSQL",
                  "Failed in Quorate", "Failed in PostgreSQL"], rows)
     print_paragraph(f"The geometric mean is {statistics.geometric_mean(ratios):.2f}, and the lowest ratio {min(ratios):.2f}.")
-    if own_errors:
+    if own_errors := [f"{sqlstate} in {name}" for name in run.workloads
+                      for sqlstate in errors[name, systems[0]] if sqlstate not in errors[name, systems[1]]]:
         raise Failure(f"only Quorate raised {', '.join(own_errors)}, and its rates include those transactions")
 
 
-def benchbase(run: Run, system: System, name: str, *arguments: str, warm_up_seconds: int = 0) -> str:
+def throughput(run: Run, system: System, name: str, seconds: int) -> tuple[float, list[str]]:
+    """Runs a workload, and returns its rate and the SQLSTATE of each transaction that failed."""
+    with run.alone(system), tempfile.TemporaryDirectory(dir=run.folder) as results:
+        log = benchbase(run, system, name, "--execute=true", "--directory", results, seconds=seconds)
+        summary = json.loads(next(Path(results).glob("*.summary.json")).read_text())
+    return summary["Throughput (requests/second)"], re.findall(r"will not be retried\.\.\. sql state \[(\w+)]", log)
+
+
+def benchbase(run: Run, system: System, name: str, *arguments: str, seconds: int = 1) -> str:
     """Runs BenchBase with the workload's sample configuration, pointed at the system, and returns its log."""
     sample = run[BENCHBASE] / f"config/postgres/sample_{name}_config.xml"
     configuration = ElementTree.parse(sample)
@@ -82,8 +89,8 @@ def benchbase(run: Run, system: System, name: str, *arguments: str, warm_up_seco
         "./scalefactor": scale_factor(run, name),
         "./terminals": run[CLIENTS],
         "works/work/rate": "unlimited",
-        "works/work/time": run[SECONDS],
-        "works/work/warmup": CLIENT_WARM_UP_SECONDS + warm_up_seconds,
+        "works/work/time": seconds,
+        "works/work/warmup": CLIENT_WARM_UP_SECONDS,
     }.items():
         parent_path, _, tag = path.rpartition("/")
         parent = configuration.find(parent_path)
