@@ -35,6 +35,7 @@ import io.quorate.raftstore.driver.WriteTask;
 import io.quorate.raftstore.health.HealthMonitor;
 import io.quorate.raftstore.internal.ClusterHealth;
 import io.quorate.raftstore.internal.DiskReserve;
+import io.quorate.raftstore.internal.DiskWriteLimiter;
 import io.quorate.raftstore.internal.HealthModel;
 import io.quorate.raftstore.internal.NodeHealth;
 import io.quorate.raftstore.internal.Proposal;
@@ -86,6 +87,7 @@ public final class RaftStore implements Closeable {
     private final RaftStoreConfig config;
     private final RaftLog log;
     private final DiskReserve reserve;
+    private final DiskWriteLimiter writeLimiter;
     private final LogRoom logRoom;
     private final HealthMonitor monitor;
     private final LogWriter writer;
@@ -125,6 +127,7 @@ public final class RaftStore implements Closeable {
                                     config.faults().skipLogSync()));
             components.onStop(this::closeLog);
             this.reserve = new DiskReserve(env, log::isFull, log::writtenBytes, this::roomChanged);
+            this.writeLimiter = new DiskWriteLimiter(env);
             this.logRoom = new LogRoom(env.disk(), log::bytes, config.entryCacheBytesMax());
             env.metrics().gauge("quorate_raftstore_log_index_bytes", logRoom::indexBytes);
             this.files = new SnapshotFiles(env.disk());
@@ -134,7 +137,11 @@ public final class RaftStore implements Closeable {
             this.snapshots = new SnapshotDispatcher(env, config.snapshots(), new SnapshotOutbox());
             this.receiver =
                     new SnapshotReceiver(
-                            env, files, config.snapshots().transfersMax(), new SnapshotInbox());
+                            env,
+                            files,
+                            writeLimiter.snapshots(),
+                            config.snapshots().transfersMax(),
+                            new SnapshotInbox());
             this.unknown =
                     new UnknownGroups(env, (long) config.electionTicks() * config.tickMillis());
             boolean first = log.isNew();
@@ -160,6 +167,7 @@ public final class RaftStore implements Closeable {
                             env,
                             log,
                             logRoom,
+                            writeLimiter,
                             config.writeBytesMax(),
                             group -> post(group, new LoopEvent.HoldsUpLog(group)));
             this.threads = new StoreThreads(env, config.driver(), writer, files, this::forget);
@@ -547,6 +555,11 @@ public final class RaftStore implements Closeable {
     /// The state of this store's disk. Whoever runs the storage engine updates it.
     public DiskReserve diskReserve() {
         return reserve;
+    }
+
+    /// Returns the limiter of this store's background writes. The storage engine takes part in it.
+    public DiskWriteLimiter writeLimiter() {
+        return writeLimiter;
     }
 
     /// Whether this store, and a majority of the group's voters, have room for new data beyond their reserves.

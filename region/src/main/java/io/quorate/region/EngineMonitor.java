@@ -80,6 +80,7 @@ final class EngineMonitor {
         engine.sampleReads();
         Health now = engine.health();
         backlog = engine.backlog();
+        engine.adjustWriteRate(backlog);
         long compactedBefore = compactedBytes;
         compactedBytes = engine.compactedBytes();
         compacted.add(compactedBytes - compactedBefore);

@@ -131,7 +131,7 @@ final class Merges {
             return false;
         }
         if (request.isFrozen()) {
-            engine.flush();
+            engine.withoutWriteLimit(engine::flush);
             return true;
         }
         return engine.backlog() == 0;

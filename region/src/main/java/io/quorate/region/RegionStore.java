@@ -142,6 +142,7 @@ public final class RegionStore implements LocalRegions, AutoCloseable {
         this.env = env;
         this.groups = groups;
         engine = new VersionEngine(stored);
+        engine.limitWritesBy(groups.writeLimiter());
         env.metrics().counter("quorate_region_converted_bytes_total").add(engine.convertedBytes());
         env.metrics().gauge("quorate_region_unconverted_stores_count", () -> 0);
         this.options = options;
@@ -177,7 +178,11 @@ public final class RegionStore implements LocalRegions, AutoCloseable {
     }
 
     private StoreData newData() {
-        StoreRanges ranges = new StoreRanges(env.clock(), engine::flush, this::hasAcceptedSnapshot);
+        StoreRanges ranges =
+                new StoreRanges(
+                        env.clock(),
+                        () -> engine.withoutWriteLimit(engine::flush),
+                        this::hasAcceptedSnapshot);
         ColumnCache columns =
                 new ColumnCache(env.clock(), options.memoBytesMax(), options.memoKeysMin());
         env.metrics().gauge("quorate_region_memo_bytes", columns::bytes);

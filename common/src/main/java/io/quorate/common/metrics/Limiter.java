@@ -9,6 +9,7 @@ public enum Limiter {
     MEMORY,
     BULK_WRITES,
     COMPACTION_BACKLOG,
+    DISK_WRITES,
     SNAPSHOT_TRANSFERS,
     LARGE_REPLIES,
     STAGE_TASKS,

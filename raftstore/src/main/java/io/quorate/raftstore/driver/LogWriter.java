@@ -5,6 +5,7 @@ import io.quorate.common.env.Mailbox;
 import io.quorate.common.env.Tasks;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.compaction.LogRoom;
+import io.quorate.raftstore.internal.DiskWriteLimiter;
 import io.quorate.raftstore.liveness.Probe;
 import io.quorate.raftstore.log.EntriesItem;
 import io.quorate.raftstore.log.LogBatch;
@@ -48,6 +49,7 @@ public final class LogWriter {
     private final Env env;
     private final RaftLog log;
     private final LogRoom room;
+    private final DiskWriteLimiter limiter;
     private final long writeBytesMax;
 
     /// Told of groups whose old entries hold up the log.
@@ -92,8 +94,14 @@ public final class LogWriter {
     }
 
     public LogWriter(
-            Env env, RaftLog log, LogRoom room, long writeBytesMax, Consumer<GroupId> heldUpBy) {
+            Env env,
+            RaftLog log,
+            LogRoom room,
+            DiskWriteLimiter limiter,
+            long writeBytesMax,
+            Consumer<GroupId> heldUpBy) {
         this.room = room;
+        this.limiter = limiter;
         this.heldUpBy = heldUpBy;
         this.env = env;
         this.log = log;
@@ -277,7 +285,7 @@ public final class LogWriter {
         } else {
             if (!batch.isEmpty()) {
                 lastSyncNanos = env.clock().nanos();
-                noteSync(tasks, lastSyncNanos - beganNanos);
+                noteSync(tasks, batch.entryBytes(), lastSyncNanos - beganNanos);
             }
             Mail promises = new Mail();
             for (WriteTask task : tasks) {
@@ -297,11 +305,13 @@ public final class LogWriter {
         }
     }
 
-    private void noteSync(List<WriteTask> tasks, long durationNanos) {
+    private void noteSync(List<WriteTask> tasks, long bytes, long durationNanos) {
+        int appends = 0;
         for (WriteTask task : tasks) {
             for (WriteTask.Release release : task.releases()) {
                 EntriesItem entries = release.entries();
                 if (entries != null && !entries.isCopy()) {
+                    appends++;
                     release.replica()
                             .handle()
                             .syncs()
@@ -313,6 +323,10 @@ public final class LogWriter {
             }
         }
         lastWriteDurationNanos = durationNanos;
+        // A large write is slow because of its own bytes.
+        if (appends > 0 && bytes < BulkTraffic.BULK_BYTES) {
+            limiter.logSynced(appends, durationNanos);
+        }
     }
 
     /// The tasks of the next write. Small and bulk tasks each have a budget, so small ones overtake the bulk tasks of other

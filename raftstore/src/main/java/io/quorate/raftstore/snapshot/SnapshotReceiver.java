@@ -5,6 +5,7 @@ import io.quorate.common.codec.CorruptBytes;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network;
 import io.quorate.raftstore.api.GroupId;
+import io.quorate.raftstore.internal.DiskWriteLimiter;
 import io.quorate.raftstore.raft.message.Message;
 import io.quorate.raftstore.wire.SnapshotReply;
 import io.quorate.raftstore.wire.SnapshotRequest;
@@ -38,6 +39,7 @@ public final class SnapshotReceiver {
 
     private final Env env;
     private final SnapshotFiles files;
+    private final DiskWriteLimiter.Account writes;
     private final int receptionsMax;
     private final Inbox inbox;
     private final LongAdder damagedChunks;
@@ -92,9 +94,15 @@ public final class SnapshotReceiver {
         }
     }
 
-    public SnapshotReceiver(Env env, SnapshotFiles files, int receptionsMax, Inbox inbox) {
+    public SnapshotReceiver(
+            Env env,
+            SnapshotFiles files,
+            DiskWriteLimiter.Account writes,
+            int receptionsMax,
+            Inbox inbox) {
         this.env = env;
         this.files = files;
+        this.writes = writes;
         this.receptionsMax = receptionsMax;
         this.damagedChunks =
                 env.metrics().counter("quorate_raftstore_snapshot_damaged_chunks_total");
@@ -194,6 +202,7 @@ public final class SnapshotReceiver {
     }
 
     private SnapshotReply came(SnapshotRequest.Chunk sent, long transfer) {
+        writes.await();
         SnapshotRequest.Chunk chunk = decompressed(sent);
         return inTurn(
                 chunk.key(),
@@ -210,6 +219,7 @@ public final class SnapshotReceiver {
                         damagedChunks.increment();
                     } else if (chunk.offset() == file.offset()) {
                         file.append(chunk);
+                        writes.charge(chunk.data().length());
                     }
                     return new SnapshotReply.Continue(file.offset());
                 });

@@ -8,6 +8,7 @@ import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.Priority;
 import io.quorate.raftstore.api.SnapshotConfig;
 import io.quorate.raftstore.api.SnapshotSource;
+import io.quorate.raftstore.internal.TokenBucket;
 import io.quorate.raftstore.raft.message.Message;
 import io.quorate.raftstore.raft.message.Snapshot;
 import io.quorate.raftstore.wire.SnapshotOrder;
@@ -28,6 +29,7 @@ final class SnapshotSender {
     private static final Logger log = LoggerFactory.getLogger(SnapshotSender.class);
     private static final long ANSWER_NANOS_MAX = 5_000_000_000L;
     private static final long RETRY_NANOS = 200_000_000L;
+    private static final long BURST_NANOS = 1_000_000_000L;
     private static final long NANOS_PER_MILLI = 1_000_000L;
 
     /// A chunk has the time to cross a link of 100 kB/s.
@@ -35,6 +37,7 @@ final class SnapshotSender {
 
     private final Env env;
     private final SnapshotConfig config;
+    private final LongSupplier bytesPerSecond;
     private final TokenBucket bucket;
     private final LongAdder sentBytes;
     private final LongAdder resumed;
@@ -43,7 +46,8 @@ final class SnapshotSender {
     SnapshotSender(Env env, SnapshotConfig config, LongSupplier bytesPerSecond) {
         this.env = env;
         this.config = config;
-        this.bucket = new TokenBucket(env, bytesPerSecond);
+        this.bytesPerSecond = bytesPerSecond;
+        this.bucket = new TokenBucket(env.clock(), BURST_NANOS, Long.MAX_VALUE);
         this.sentBytes = env.metrics().counter("quorate_raftstore_snapshot_sent_bytes_total");
         this.resumed = env.metrics().counter("quorate_raftstore_snapshot_resumed_total");
     }
@@ -155,7 +159,10 @@ final class SnapshotSender {
             if (data == null) {
                 return new SnapshotRequest.Finish(offer.key(), offset);
             }
-            bucket.take(data.length());
+            long waitNanos = bucket.charge(data.length(), bytesPerSecond.getAsLong());
+            if (waitNanos > 0) {
+                env.tasks().sleepNanos(waitNanos);
+            }
             SnapshotRequest.Chunk plain = SnapshotRequest.Chunk.of(offer.key(), offset, data);
             SnapshotRequest.Chunk chunk = plain.withData(BlockCompression.compress(data));
             sentBytes.add(chunk.data().length());

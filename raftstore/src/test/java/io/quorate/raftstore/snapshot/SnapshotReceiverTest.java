@@ -8,6 +8,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.SnapshotSource;
+import io.quorate.raftstore.internal.DiskWriteLimiter;
 import io.quorate.raftstore.raft.membership.ConfState;
 import io.quorate.raftstore.raft.message.Message;
 import io.quorate.raftstore.raft.message.Snapshot;
@@ -69,6 +70,9 @@ class SnapshotReceiverTest {
         }
         assertThat(handle(chunk)).isEqualTo(new SnapshotReply.Continue(9));
         assertThat(handle(chunk)).as("twice").isEqualTo(new SnapshotReply.Continue(9));
+        assertThat(world.env().metrics().value("quorate_raftstore_ingested_bytes_total"))
+                .as("the bytes that were written")
+                .isEqualTo(9);
     }
 
     @Test
@@ -185,6 +189,7 @@ class SnapshotReceiverTest {
         return new SnapshotReceiver(
                 world.env(),
                 files,
+                new DiskWriteLimiter(world.env()).snapshots(),
                 4,
                 new SnapshotReceiver.Inbox() {
                     @Override

@@ -5,8 +5,10 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Slack;
+import io.quorate.common.internal.Deadline;
 import io.quorate.raftstore.api.GroupStatus;
 import io.quorate.raftstore.api.RaftGroup;
+import io.quorate.raftstore.internal.DiskWriteLimiter;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.replica.RegionReplica;
 import java.util.ArrayDeque;
@@ -30,6 +32,7 @@ final class FlowControl {
 
     private final Env env;
     private final BulkQueue queue;
+    private final DiskWriteLimiter.Account files;
     private final Cancellation stopping = new Cancellation();
     private final ReentrantLock lock = new ReentrantLock();
 
@@ -40,9 +43,10 @@ final class FlowControl {
 
     private record Charge(long index, long bytes) {}
 
-    FlowControl(Env env, BulkQueue queue) {
+    FlowControl(Env env, BulkQueue queue, DiskWriteLimiter.Account files) {
         this.env = env;
         this.queue = queue;
+        this.files = files;
     }
 
     void serve(Function<RegionId, @Nullable RegionReplica> replicas) {
@@ -50,14 +54,18 @@ final class FlowControl {
                 .serve(
                         AppliedRequest.SERVICE,
                         (_, request) -> {
+                            Deadline reply = Deadline.exactlyIn(env, CALL_NANOS - POLL_NANOS);
                             RegionReplica replica = replicas.apply(request.region());
                             if (replica != null
                                     && replica.stateMachine().appliedIndex() < request.index()) {
                                 replica.catchUp(POLL_NANOS);
                             }
-                            return new AppliedRequest.Reply(
-                                    replica == null ? 0 : replica.stateMachine().appliedIndex(),
-                                    false);
+                            long applied =
+                                    replica == null ? 0 : replica.stateMachine().appliedIndex();
+                            // The reply lets the leader send more, so it waits for this disk's
+                            // limit.
+                            files.await(reply.leftNanos());
+                            return new AppliedRequest.Reply(applied, false);
                         });
     }
 

@@ -2,6 +2,7 @@ package io.quorate.region.admission;
 
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.internal.Deadline;
 import io.quorate.raftstore.RaftStore;
 import io.quorate.raftstore.api.RaftGroup;
 import io.quorate.region.api.RegionDescriptor;
@@ -60,7 +61,7 @@ public final class WriteAdmission {
                                 processors * WINDOW_BYTES_PER_PROCESSOR,
                                 WINDOW_BYTES_MIN,
                                 WINDOW_BYTES_MAX));
-        flow = new FlowControl(env, queue);
+        flow = new FlowControl(env, queue, groups.writeLimiter().bulk());
         env.metrics()
                 .gauge(
                         "quorate_region_bulk_share_percent",
@@ -107,9 +108,11 @@ public final class WriteAdmission {
             return THROTTLED;
         }
         try {
+            Deadline paced = Deadline.exactlyIn(env, waitNanos / 2);
             if (!bulkWrites.admit(cost.bytes(), backlogs.ofAll(region.replicas()), waitNanos / 2)) {
                 return THROTTLED;
             }
+            groups.writeLimiter().bulk().await(paced.leftNanos());
             RegionReply reply = write.get();
             charge(region, cost.bytes(), reply);
             return reply;

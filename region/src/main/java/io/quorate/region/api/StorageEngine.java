@@ -2,6 +2,7 @@ package io.quorate.region.api;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Promise;
+import io.quorate.raftstore.internal.DiskWriteLimiter;
 import java.io.Closeable;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +60,19 @@ public interface StorageEngine extends Closeable {
     /// Returns the bytes that flushes and compactions have written since the engine was opened.
     default long compactedBytes() {
         return 0;
+    }
+
+    /// Puts flushes, compactions and the files for ingestion under a limiter. Call it before the first write.
+    default void limitWritesBy(DiskWriteLimiter limiter) {}
+
+    /// Ends a round of that limiter, and applies its new rate. One thread calls it, four times a second.
+    ///
+    /// @param backlog the current [#backlog]
+    default void adjustWriteRate(double backlog) {}
+
+    /// Runs work whose flushes hold up requests. Flushes and compactions are not limited meanwhile.
+    default void withoutWriteLimit(Runnable work) {
+        work.run();
     }
 
     /// How much disk space the next flush needs, at most.

@@ -7,6 +7,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.raftstore.internal.DiskWriteLimiter;
 import io.quorate.region.api.BulkLoad;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.EngineSnapshot;
@@ -38,7 +39,6 @@ import org.rocksdb.HyperClockCache;
 import org.rocksdb.IngestExternalFileOptions;
 import org.rocksdb.Options;
 import org.rocksdb.PerfLevel;
-import org.rocksdb.RateLimiter;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
@@ -72,7 +72,7 @@ public final class RocksEngine implements StorageEngine {
     private final RocksDB db;
     private final EngineErrors errors;
     private final WriteBacklog backlog;
-    private final RateLimiter backgroundWrites;
+    private final BackgroundWrites backgroundWrites;
     private final FileDeletions deletions;
     private final List<LevelShape> shapes;
     private final Statistics statistics;
@@ -124,7 +124,7 @@ public final class RocksEngine implements StorageEngine {
             Statistics statistics,
             WriteBacklog backlog,
             RocksTuning tuning,
-            RateLimiter backgroundWrites,
+            BackgroundWrites backgroundWrites,
             FileDeletions deletions,
             Options forFiles)
             throws RocksDBException {
@@ -233,8 +233,8 @@ public final class RocksEngine implements StorageEngine {
         List<AutoCloseable> owned = new ArrayList<>();
         try {
             DBOptions options = own(owned, tuning.newDatabaseOptions());
-            RateLimiter limiter = own(owned, tuning.newRateLimiter());
-            options.setRateLimiter(limiter);
+            BackgroundWrites writes = own(owned, new BackgroundWrites(tuning));
+            options.setRateLimiter(writes.jobs());
             FileDeletions deletions = own(owned, new FileDeletions(tuning));
             options.setSstFileManager(deletions.manager());
             Statistics statistics = own(owned, ReadStatistics.create());
@@ -270,7 +270,7 @@ public final class RocksEngine implements StorageEngine {
                     statistics,
                     backlog,
                     tuning,
-                    limiter,
+                    writes,
                     deletions,
                     forFiles);
         } catch (RocksDBException e) {
@@ -284,8 +284,10 @@ public final class RocksEngine implements StorageEngine {
         if (batch.isEmpty()) {
             return;
         }
+        byte[] encoded = bytesOf(batch);
+        backgroundWrites.addBatch(encoded.length);
         enter();
-        try (WriteBatch bytes = new WriteBatch(bytesOf(batch))) {
+        try (WriteBatch bytes = new WriteBatch(encoded)) {
             // RocksDB keeps unused counters for each thread, which cost a sixth of an insertion.
             db.setPerfLevel(PerfLevel.DISABLE);
             add(() -> db.write(unlogged, bytes));
@@ -432,8 +434,35 @@ public final class RocksEngine implements StorageEngine {
     public long compactedBytes() {
         enter();
         try {
-            return backgroundWrites.getTotalBytesThrough();
+            return backgroundWrites.jobs().getTotalBytesThrough();
         } finally {
+            leave();
+        }
+    }
+
+    @Override
+    public void limitWritesBy(DiskWriteLimiter limiter) {
+        backgroundWrites.attach(limiter);
+    }
+
+    @Override
+    public void adjustWriteRate(double backlog) {
+        enter();
+        try {
+            backgroundWrites.adjust(backlog);
+        } finally {
+            leave();
+        }
+    }
+
+    @Override
+    public void withoutWriteLimit(Runnable work) {
+        enter();
+        backgroundWrites.lift();
+        try {
+            work.run();
+        } finally {
+            backgroundWrites.endLift();
             leave();
         }
     }
@@ -463,6 +492,7 @@ public final class RocksEngine implements StorageEngine {
         if (gate.enter()) {
             isStopping = true;
             diskFull.stop();
+            backgroundWrites.detach();
             reclaimer.cancel();
             leave();
         }
@@ -750,15 +780,37 @@ public final class RocksEngine implements StorageEngine {
 
     /// Moves sorted files that do not overlap into a family, durably.
     void ingest(ColumnFamily family, List<String> files) throws RocksDBException {
-        try (IngestExternalFileOptions options =
-                new IngestExternalFileOptions().setMoveFiles(true)) {
-            add(() -> db.ingestExternalFile(handle(family), files, options));
+        if (!backgroundWrites.isLimited() || !ingest(family, files, false)) {
+            // RocksDB blocks all writes while it flushes the memtables that the files overlap.
+            backgroundWrites.lift();
+            try {
+                ingest(family, files, true);
+            } finally {
+                backgroundWrites.endLift();
+            }
         }
         ingestions.incrementAndGet();
         if (family == ColumnFamily.LOCK) {
             removedLocks.addAndGet(REMOVED_LOCKS_MAX);
         }
         freeIdle();
+    }
+
+    /// Returns false, and leaves the files, if they need a flush that is not allowed.
+    private boolean ingest(ColumnFamily family, List<String> files, boolean mayFlush)
+            throws RocksDBException {
+        try (IngestExternalFileOptions options =
+                new IngestExternalFileOptions()
+                        .setMoveFiles(true)
+                        .setAllowBlockingFlush(mayFlush)) {
+            add(() -> db.ingestExternalFile(handle(family), files, options));
+            return true;
+        } catch (RocksDBException e) {
+            if (mayFlush || !EngineErrors.hasCode(e, Status.Code.InvalidArgument)) {
+                throw e;
+            }
+            return false;
+        }
     }
 
     /// Files that overlap nothing may be ingested without a new sequence number.
@@ -781,6 +833,10 @@ public final class RocksEngine implements StorageEngine {
 
     ScanStreams streams() {
         return streams;
+    }
+
+    BackgroundWrites backgroundWrites() {
+        return backgroundWrites;
     }
 
     DiskFullWait diskFull() {

@@ -61,6 +61,7 @@ record RocksSsts(RocksEngine engine, Options options, Options unfiltered, Suppli
         engine.enter();
         try {
             engine.diskFull().retry(() -> write(path, file));
+            engine.backgroundWrites().addEntryFile(file.length());
             engine.ingest(ColumnFamily.of(family, ByteSlice.EMPTY), List.of(path.toString()));
         } catch (RocksDBException e) {
             throw engine.failed("load", e);

@@ -12,8 +12,6 @@ import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.IndexType;
 import org.rocksdb.Options;
-import org.rocksdb.RateLimiter;
-import org.rocksdb.RateLimiterMode;
 
 /// RocksDB's options for a machine with so many processors. [WriteBacklog] adds those that follow memory and disk.
 ///
@@ -65,13 +63,6 @@ record RocksTuning(int processors, int openFilesMax, int level0Files) {
     /// With fewer processors, ZSTD would take its CPU time from transactions.
     private static final int ZSTD_PROCESSORS_MIN = 8;
 
-    private static final long JOB_BYTES_PER_SECOND_MIN = 64 << 20;
-
-    /// RocksDB tunes a rate between its limit and a twentieth of it, once in 100 refills.
-    private static final int TUNING_RANGE = 20;
-
-    private static final long REFILL_MICROS = 10_000;
-
     RocksTuning(int processors, int openFilesMax) {
         this(processors, openFilesMax, LEVEL0_FILES);
     }
@@ -91,16 +82,6 @@ record RocksTuning(int processors, int openFilesMax, int level0Files) {
     /// The threads of one large compaction.
     int subcompactions() {
         return Math.clamp(processors / 4, 1, 4);
-    }
-
-    /// Smooths the writes of flushes and compactions. The rate rises while they use all of it.
-    RateLimiter newRateLimiter() {
-        return new RateLimiter(
-                TUNING_RANGE * JOB_BYTES_PER_SECOND_MIN * backgroundJobs(),
-                REFILL_MICROS,
-                RateLimiter.DEFAULT_FAIRNESS,
-                RateLimiterMode.WRITES_ONLY,
-                true);
     }
 
     DBOptions newDatabaseOptions() {

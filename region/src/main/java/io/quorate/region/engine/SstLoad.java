@@ -33,6 +33,13 @@ final class SstLoad implements BulkLoad {
     private @Nullable EngineBatch small = new EngineBatch();
 
     private @Nullable SstFileWriter writer;
+
+    /// The current or the last file; null before the first.
+    private @Nullable Path path;
+
+    /// The bytes of that file that the limiter has been charged with.
+    private long pacedBytes;
+
     private ColumnFamily writerFamily = ColumnFamily.DEFAULT;
 
     /// In `small`, or else in the current file.
@@ -75,6 +82,7 @@ final class SstLoad implements BulkLoad {
         try {
             long size = (long) key.length() + value.length();
             if (size > roomBytes) {
+                pace();
                 roomBytes = size + BATCH_BYTES_MAX;
                 // The writer buffers about as much again.
                 engine.awaitRoom(roomBytes + BATCH_BYTES_MAX);
@@ -87,9 +95,10 @@ final class SstLoad implements BulkLoad {
                 writer = file;
                 writerFamily = family;
                 bytes = 0;
-                String path = newFile.get().toString();
-                files.computeIfAbsent(family, _ -> new ArrayList<>()).add(path);
-                file.open(path);
+                pacedBytes = 0;
+                path = newFile.get();
+                files.computeIfAbsent(family, _ -> new ArrayList<>()).add(path.toString());
+                file.open(path.toString());
             }
             file.put(key.asReadOnlyArray(), value.asReadOnlyArray());
             bytes += size;
@@ -121,7 +130,17 @@ final class SstLoad implements BulkLoad {
             writer = null;
             if (file != null) {
                 file.finish();
+                pace();
             }
+        }
+    }
+
+    /// Charges the limiter with the growth of the file, and waits for its turn.
+    private void pace() {
+        if (path != null) {
+            long before = pacedBytes;
+            pacedBytes = path.toFile().length();
+            engine.backgroundWrites().paceSnapshot(pacedBytes - before);
         }
     }
 

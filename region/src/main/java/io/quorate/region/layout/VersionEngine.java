@@ -5,6 +5,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.codec.Codec;
 import io.quorate.common.codec.Codecs;
 import io.quorate.common.env.Promise;
+import io.quorate.raftstore.internal.DiskWriteLimiter;
 import io.quorate.region.api.BulkLoad;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.EngineSnapshot;
@@ -92,7 +93,7 @@ public final class VersionEngine implements StorageEngine {
     public void ingestUnconverted(ByteSlice file, KeyRange keys) {
         exclusively(() -> {
             // The file is durable at once.
-            stored.flush();
+            stored.withoutWriteLimit(stored::flush);
             ingest(Family.WRITE, file);
             promoteAll(keys);
         });
@@ -374,6 +375,21 @@ public final class VersionEngine implements StorageEngine {
     @Override
     public long compactedBytes() {
         return stored.compactedBytes();
+    }
+
+    @Override
+    public void limitWritesBy(DiskWriteLimiter limiter) {
+        stored.limitWritesBy(limiter);
+    }
+
+    @Override
+    public void adjustWriteRate(double backlog) {
+        stored.adjustWriteRate(backlog);
+    }
+
+    @Override
+    public void withoutWriteLimit(Runnable work) {
+        stored.withoutWriteLimit(work);
     }
 
     @Override

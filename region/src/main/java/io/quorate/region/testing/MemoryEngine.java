@@ -3,6 +3,7 @@ package io.quorate.region.testing;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.internal.PersistentTreeMap;
+import io.quorate.raftstore.internal.DiskWriteLimiter;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.SstFormat;
@@ -36,6 +37,7 @@ public final class MemoryEngine implements StorageEngine {
 
     private boolean closed;
     private volatile double backlog;
+    private volatile @Nullable DiskWriteLimiter limiter;
 
     public MemoryEngine(MemoryStorage storage) {
         this(storage, null);
@@ -87,18 +89,32 @@ public final class MemoryEngine implements StorageEngine {
 
     @Override
     public SstFormat sstFormat() {
-        return new MemorySsts(batch -> {
-            lock.lock();
-            try {
-                if (batch.writes().stream().anyMatch(this::replacesUnflushedLock)) {
-                    flush();
-                }
-                write(batch);
-                storage.ingest(incarnation, batch);
-            } finally {
-                lock.unlock();
-            }
-        });
+        return new MemorySsts(
+                batch -> {
+                    lock.lock();
+                    try {
+                        if (batch.writes().stream().anyMatch(this::replacesUnflushedLock)) {
+                            flush();
+                        }
+                        write(batch);
+                        storage.ingest(incarnation, batch);
+                    } finally {
+                        lock.unlock();
+                    }
+                },
+                this::chargeFile);
+    }
+
+    @Override
+    public void limitWritesBy(DiskWriteLimiter ofStore) {
+        limiter = ofStore;
+    }
+
+    private void chargeFile(long bytes) {
+        DiskWriteLimiter attached = limiter;
+        if (attached != null) {
+            attached.bulk().charge(bytes);
+        }
     }
 
     @Override

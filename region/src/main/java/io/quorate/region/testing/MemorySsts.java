@@ -8,11 +8,13 @@ import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.SstFormat;
 import io.quorate.region.api.StorageEngine.Family;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /// The sorted files of a [MemoryEngine]: each key, and its value unless it is removed.
 ///
 /// @param durableWrite applies a batch so that it survives a crash, whatever else does not
-record MemorySsts(Consumer<EngineBatch> durableWrite) implements SstFormat {
+/// @param charge takes the size of each ingested file
+record MemorySsts(Consumer<EngineBatch> durableWrite, LongConsumer charge) implements SstFormat {
     /// So small that simulated loads of a few rows ingest files, and those of one or two do not.
     private static final long BYTES_MIN = 128;
 
@@ -73,5 +75,6 @@ record MemorySsts(Consumer<EngineBatch> durableWrite) implements SstFormat {
                             family, in.getBytes(), in.getBoolean() ? in.getBytes() : null));
         }
         durableWrite.accept(batch);
+        charge.accept(file.length());
     }
 }

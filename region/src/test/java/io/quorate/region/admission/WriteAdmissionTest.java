@@ -17,6 +17,7 @@ import io.quorate.region.api.RegionClient.SendResult;
 import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.testing.RegionCluster;
+import io.quorate.region.testing.SlowSyncs;
 import io.quorate.tso.api.Timestamp;
 import java.time.Duration;
 import java.util.HashMap;
@@ -27,6 +28,8 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Commits go at the pace of a majority, and bulk writes at that of the slowest live replica. All times are simulated.
 class WriteAdmissionTest {
@@ -93,6 +96,23 @@ class WriteAdmissionTest {
         assertThat(appliedIndex(leader) - appliedIndex(slow))
                 .as("entries of 1 MiB")
                 .isBetween(1L, 18L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLoadKeepsToTheWriteLimitOfEachReplicaAndCommitsDoNotWait(boolean isLeaderLimited) {
+        NodeId limited = isLeaderLimited ? leader : followers.getFirst();
+        SlowSyncs.throttle(cluster.world(), cluster.node(limited).rafts().writeLimiter());
+        startLoaders(2, 32, PAGE_VALUE);
+
+        long paidPages = 3 * SlowSyncs.BYTES_PER_SECOND / MIB;
+        long pagesAhead = 4 + (isLeaderLimited ? 0 : 16);
+        assertThat((long) pagesIn(3))
+                .as("the rate, with the running pages and a follower's window")
+                .isBetween(paidPages, paidPages + pagesAhead);
+        assertThat(millisOf(() -> commit(100))).isLessThan(100);
+        assertThat(appliedIndex(leader) - appliedIndex(limited)).isLessThan(4);
+        awaitPages(64, 10);
     }
 
     @Test
