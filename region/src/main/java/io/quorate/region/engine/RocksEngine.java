@@ -24,7 +24,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
 import org.rocksdb.ColumnFamilyDescriptor;
@@ -140,9 +139,7 @@ public final class RocksEngine implements StorageEngine {
                         new Options()
                                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                                 .setTableFormatConfig(
-                                        new BlockBasedTableConfig()
-                                                .setNoBlockCache(true)
-                                                .setBlockSize(RocksTuning.BLOCK_BYTES)));
+                                        RocksTuning.newTableConfig().setNoBlockCache(true)));
         this.db = db;
         this.owned = owned;
         hold = new CompactionHold(db);

@@ -20,8 +20,12 @@ record RocksTuning(int processors, int openFilesMax, int level0Files) {
     /// RocksDB's default.
     static final int LEVEL0_FILES = 4;
 
+    /// The format of SST files. Raft entries carry such files, so every release that may run in the
+    /// cluster must read it. Raise it only together with the cluster version.
+    private static final int FORMAT_VERSION = 7;
+
     /// Four times RocksDB's default: scans cost a seventh less, and searches no more.
-    static final int BLOCK_BYTES = 16 << 10;
+    private static final int BLOCK_BYTES = 16 << 10;
 
     /// Files are written back in steps of this size, so that the log's fsync never waits behind a whole file.
     static final long SYNC_BYTES = 1 << 20;
@@ -108,14 +112,13 @@ record RocksTuning(int processors, int openFilesMax, int level0Files) {
         boolean hasFilter = family != ColumnFamily.HISTORY;
         boolean hasMisses = family == ColumnFamily.LOCK || family == ColumnFamily.WRITE;
         BlockBasedTableConfig table =
-                new BlockBasedTableConfig()
+                newTableConfig()
                         .setBlockCache(cache)
                         .setCacheIndexAndFilterBlocks(true)
                         .setPinL0FilterAndIndexBlocksInCache(true)
                         .setPinTopLevelIndexAndFilter(true)
                         .setIndexType(
-                                hasRows ? IndexType.kTwoLevelIndexSearch : IndexType.kBinarySearch)
-                        .setBlockSize(BLOCK_BYTES);
+                                hasRows ? IndexType.kTwoLevelIndexSearch : IndexType.kBinarySearch);
         if (hasFilter) {
             table.setPartitionFilters(hasRows).setFilterPolicy(bloom);
         }
@@ -147,6 +150,13 @@ record RocksTuning(int processors, int openFilesMax, int level0Files) {
                 .setLevel0FileNumCompactionTrigger(hasRows ? level0Files : LEVEL0_FILES)
                 .setTableFormatConfig(table)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION);
+    }
+
+    /// Returns the options that all SST files share.
+    static BlockBasedTableConfig newTableConfig() {
+        return new BlockBasedTableConfig()
+                .setFormatVersion(FORMAT_VERSION)
+                .setBlockSize(BLOCK_BYTES);
     }
 
     /// Returns the length of the key prefixes for each of which a memtable remembers its last

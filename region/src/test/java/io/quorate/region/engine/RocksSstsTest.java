@@ -7,11 +7,14 @@ import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.SstFormat;
 import io.quorate.region.api.StorageEngine.Family;
+import java.nio.ByteOrder;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class RocksSstsTest {
     private static final int KEYS = 1_000;
@@ -74,6 +77,20 @@ class RocksSstsTest {
             engine.sstFormat().ingest(Family.LOCK, file(engine, 0, KEYS));
 
             assertThat(engine.persisted(Family.WRITE, key(7))).isEqualTo(value(7));
+        }
+    }
+
+    /// A newer RocksDB may default to a format that the nodes of the last release cannot ingest.
+    @ParameterizedTest
+    @EnumSource(names = {"DEFAULT", "LOCK", "WRITE"})
+    void aFileHasTheFormatOfTheLastRelease(Family family) {
+        try (RocksEngine engine = open("store");
+                SstFormat.Writer writer = engine.sstFormat().newWriter(family)) {
+            writer.put(key(0), value(0));
+            ByteSlice file = writer.finish();
+            // The footer ends with the version and a magic number.
+            ByteSlice version = file.slice(file.length() - Long.BYTES - Integer.BYTES);
+            assertThat(version.asByteBuffer().order(ByteOrder.LITTLE_ENDIAN).getInt()).isEqualTo(7);
         }
     }
 
