@@ -1,11 +1,11 @@
 # One Quorate node. The image holds the tarball and starts its launcher, which sets the JVM flags.
-FROM maven:3.10-eclipse-temurin-25 AS build
+FROM maven:3.10-eclipse-temurin-25-resolute AS build
 WORKDIR /src
 COPY . .
 RUN --mount=type=cache,target=/root/.m2 mvn -B -ntp -DskipTests -pl server -am package
 RUN mkdir /opt/quorate && tar -xzf server/target/quorate-*.tar.gz -C /opt/quorate --strip-components=1
 
-FROM eclipse-temurin:25-jre
+FROM eclipse-temurin:25-jre-resolute
 # The PostgreSQL client provides the health check and psql. /quorate-data is the default directory of `start`.
 RUN apt-get update \
   && apt-get install -y --no-install-recommends postgresql-client \
@@ -26,4 +26,5 @@ USER 10001:10001
 VOLUME /var/lib/quorate
 EXPOSE 5433 7433 8433
 HEALTHCHECK --interval=10s --timeout=8s --start-period=60s CMD ["pg_isready", "--timeout=5"]
-ENTRYPOINT ["/opt/quorate/bin/quorate"]
+# Temurin's script adds the authorities in /certificates to the trust store if USE_SYSTEM_CA_CERTS is set.
+ENTRYPOINT ["/__cacert_entrypoint.sh", "/opt/quorate/bin/quorate"]

@@ -34,7 +34,8 @@ final class ComposeFileIT {
     @ValueSource(strings = {"", "correct-horse"})
     void servicesFormASecureCluster(String given, @TempDir Path directory)
             throws IOException, SQLException {
-        assertThat(dockerfile("ENTRYPOINT (.*)")).isEqualTo("[\"/opt/quorate/bin/quorate\"]");
+        assertThat(dockerfile("ENTRYPOINT (.*)"))
+                .isEqualTo("[\"/__cacert_entrypoint.sh\", \"/opt/quorate/bin/quorate\"]");
         Map<String, String> environment =
                 Map.of(
                         "QUORATE_HEAP",
