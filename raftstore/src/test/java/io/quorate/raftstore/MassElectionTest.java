@@ -44,6 +44,7 @@ class MassElectionTest {
     private final SimWorld world = new SimWorld(1);
     private final Map<NodeId, List<RaftGroup>> groups = new TreeMap<>();
     private final Map<NodeId, RaftStore> stores = new TreeMap<>();
+    private Duration openingDelay = Duration.ZERO;
 
     @AfterEach
     void close() {
@@ -128,6 +129,29 @@ class MassElectionTest {
         assertThat(stalls()).isZero();
     }
 
+    /// A starting node answers for its store long before it has opened its groups.
+    @Test
+    void fewLeadersWaitForANodeThatHasNotOpenedItsGroups() {
+        start(10_000);
+        NodeId follower = NODES.getLast();
+        kill(follower);
+        world.runFor(Duration.ofSeconds(4));
+        openingDelay = Duration.ofSeconds(5);
+        world.machine(follower).restart();
+        world.runFor(Duration.ofSeconds(1));
+
+        long before = world.machine(HOME).env().resourceUse().cpuNanos();
+        world.runFor(Duration.ofSeconds(4));
+        long steps = (world.machine(HOME).env().resourceUse().cpuNanos() - before) / 10_000;
+
+        assertThat(steps).as("fewer than one for each group and second").isBetween(1L, 4L * GROUPS);
+        awaitWithin(
+                "the node has caught up",
+                world.nowNanos(),
+                Duration.ofSeconds(6),
+                () -> all(this::isCurrentEverywhere));
+    }
+
     private void place(NodeId node, RaftStore store) {
         store.place(
                 NodeDirectory.open(world.machine(node).disk(), node, ClusterMap.ofIds(NODES)),
@@ -145,6 +169,9 @@ class MassElectionTest {
     private void open(Env env) {
         RaftStore store =
                 new RaftStore(env, RaftStoreConfig.standard(7).withSegments(4 << 20, 1 << 20));
+        if (openingDelay.isPositive()) {
+            env.tasks().sleepNanos(openingDelay.toNanos());
+        }
         List<RaftGroup> opened = new ArrayList<>();
         for (int i = 0; i < GROUPS; i++) {
             GroupId id = new GroupId(GroupId.ORACLE.value() + i);

@@ -23,21 +23,29 @@ final class TickSlots {
     /// Why a replica needs a slot. Each need has slots of its own, so none waits for another.
     enum Need {
         /// The group has no leader, and a request waits for it.
-        URGENT_ELECTION(256),
+        URGENT_ELECTION(256, 256),
 
         /// The group has no leader. Urgent elections queue behind the messages of these.
-        ELECTION(128),
+        ELECTION(128, 128),
 
         /// A leader without traffic has to ask a member for a new promise, or to bring it up to
         /// date. That is cheaper than an election, but lasts several heartbeats.
-        RENEWAL(1_024);
+        ///
+        /// A starting store answers for seconds before it has opened its groups. So renewals begin
+        /// with few slots, and get more as they succeed.
+        RENEWAL(64, 1_024);
 
-        private final int slots;
+        private final int slotsMin;
+        private final int slotsMax;
 
-        Need(int slots) {
-            this.slots = slots;
+        Need(int slotsMin, int slotsMax) {
+            this.slotsMin = slotsMin;
+            this.slotsMax = slotsMax;
         }
     }
+
+    /// A lane gains this many slots when a replica ends its work, and loses one when a slot expires.
+    private static final int SLOTS_PER_SUCCESS = 3;
 
     private final int ticksPerSlotMax;
     private final Map<Need, Lane> lanes = new EnumMap<>(Need.class);
@@ -50,14 +58,30 @@ final class TickSlots {
 
     private static final class Lane {
         final SequencedSet<Replica> waiting = new LinkedHashSet<>();
-        int freeSlots;
+        final Need need;
+        int slots;
+        int takenSlots;
 
-        Lane(int slots) {
-            freeSlots = slots;
+        Lane(Need need) {
+            this.need = need;
+            slots = need.slotsMin;
+        }
+
+        boolean hasFreeSlot() {
+            return takenSlots < slots;
         }
 
         boolean canAdmit() {
-            return freeSlots > 0 && !waiting.isEmpty();
+            return hasFreeSlot() && !waiting.isEmpty();
+        }
+
+        void release(boolean isExpired) {
+            takenSlots--;
+            int change = isExpired ? -1 : SLOTS_PER_SUCCESS;
+            slots =
+                    takenSlots == 0 && waiting.isEmpty()
+                            ? need.slotsMin
+                            : Math.clamp((long) slots + change, need.slotsMin, need.slotsMax);
         }
     }
 
@@ -81,7 +105,7 @@ final class TickSlots {
     TickSlots(int ticksPerSlotMax) {
         this.ticksPerSlotMax = ticksPerSlotMax;
         for (Need need : Need.values()) {
-            lanes.put(need, new Lane(need.slots));
+            lanes.put(need, new Lane(need));
         }
         allLanes = List.copyOf(lanes.values());
     }
@@ -99,7 +123,7 @@ final class TickSlots {
         if (need == (ticket == null ? null : ticket.need) && !isExpired) {
             return;
         }
-        remove(replica);
+        remove(replica, isExpired);
         if (need != null) {
             enqueue(replica, need, tick, !isExpired && replica.needs().campaignsFirst());
         }
@@ -137,7 +161,7 @@ final class TickSlots {
                 Replica replica = lane.waiting.removeFirst();
                 Ticket ticket = Check.present(tickets.get(replica), "who waits has a ticket");
                 long missedTicks = tick - ticket.sinceTick;
-                lane.freeSlots--;
+                lane.takenSlots++;
                 ticket.hasSlot = true;
                 ticket.sinceTick = tick;
                 admitted.accept(replica, missedTicks);
@@ -148,9 +172,13 @@ final class TickSlots {
     }
 
     void remove(Replica replica) {
+        remove(replica, false);
+    }
+
+    private void remove(Replica replica, boolean isExpired) {
         Ticket ticket = tickets.remove(replica);
         if (ticket != null && ticket.hasSlot) {
-            ticket.lane.freeSlots++;
+            ticket.lane.release(isExpired);
         } else if (ticket != null) {
             ticket.lane.waiting.remove(replica);
         }
@@ -163,8 +191,8 @@ final class TickSlots {
         Lane lane = Check.present(lanes.get(need), "every need has a lane");
         Ticket ticket = new Ticket(need, lane, tick);
         tickets.put(replica, ticket);
-        if (lane.freeSlots > 0 && lane.waiting.isEmpty()) {
-            lane.freeSlots--;
+        if (lane.hasFreeSlot() && lane.waiting.isEmpty()) {
+            lane.takenSlots++;
             ticket.hasSlot = true;
         } else if (campaignsFirst && need == Need.ELECTION) {
             lane.waiting.addFirst(replica);
