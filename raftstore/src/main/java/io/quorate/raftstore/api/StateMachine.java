@@ -74,6 +74,11 @@ public interface StateMachine {
     /// The index up to which the state is durable by itself, so that the log before it may go.
     long durableIndex();
 
+    /// Returns false if [#durableIndex()] is known to be below this index. Asked by the Raft loop, so it must not touch storage.
+    default boolean mayBeDurable(long index) {
+        return true;
+    }
+
     /// Asks for [#durableIndex()] to rise to what is applied now, soon: the log is kept for its sake.
     /// Returns at once or after saving.
     void makeDurable();

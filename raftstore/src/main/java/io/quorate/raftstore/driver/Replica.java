@@ -543,7 +543,12 @@ public final class Replica implements Comparable<Replica> {
         long unneededBefore = compaction.unneededIndex();
         switch (compaction.look(peers, isInstalling(), appliedIndex)) {
             case NOTHING -> {}
-            case NEWS -> loop.apply(new Applier.Work.AskDurable(this));
+            case NEWS -> {
+                // After a failover every group has an entry that waits for the next flush.
+                if (stateMachine.mayBeDurable(log.firstIndex())) {
+                    loop.apply(new Applier.Work.AskDurable(this));
+                }
+            }
             case FLUSH -> loop.apply(new Applier.Work.MakeDurable(this));
         }
         if (compaction.unneededIndex() > unneededBefore && raft.isQuiet()) {

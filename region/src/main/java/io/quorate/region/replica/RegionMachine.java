@@ -261,6 +261,11 @@ final class RegionMachine implements BatchingMachine {
     }
 
     @Override
+    public boolean mayBeDurable(long index) {
+        return durableIndex.get() >= index;
+    }
+
+    @Override
     public void roleChanged(Role role) {
         listener.roleChanged(role);
     }
