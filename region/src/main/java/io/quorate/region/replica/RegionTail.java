@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 /// |---|---|
 /// | Raft refuses the entry | That precedes the append, so the entry still has its latches |
 /// | A new term | Raft keeps a prefix of this term's entries, and successors are proposed only in this term |
+/// | A transfer of leadership | The leader [releases nothing][#pauseFor] for a while, and waits for its tail before it hands over |
 /// | An earlier split, merge or safe point that is not applied yet | It was [announced][#announce] before it was proposed, and nothing is released until it is applied |
 /// | One that was applied since the command's evaluation | The entry's epoch and start are compared again at the append |
 ///

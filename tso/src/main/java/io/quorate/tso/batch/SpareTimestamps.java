@@ -9,6 +9,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The timestamps that a node's last request to the oracle fetched beyond those of its callers. Each answer replaces them.
 ///
+/// A spare is later than every timestamp that the node was given, than the start of every writer that
+/// has committed through the node, and than every snapshot that has listed the node's transaction ids.
+/// It expires 100 ms after its request, and holds garbage collection back until then.
+///
 /// Their number follows recent demand, because unused ones use up 32-bit transaction ids too. In sum a node fetches at most four
 /// for each that was wanted, and one for each request soon after that.
 public final class SpareTimestamps {
