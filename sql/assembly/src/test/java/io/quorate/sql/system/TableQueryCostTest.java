@@ -8,6 +8,7 @@ import com.sun.management.ThreadMXBean;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.optimize.Planner;
+import io.quorate.sql.optimize.option.PlanSettings;
 import io.quorate.sql.optimize.option.PlannerRule;
 import io.quorate.sql.script.LoneNode;
 import io.quorate.testing.Scaled;
@@ -77,10 +78,12 @@ final class TableQueryCostTest {
             try (Session scanning =
                     open(
                             new Planner()
-                                    .without(
-                                            Set.of(
-                                                    PlannerRule.INDEX_ACCESS,
-                                                    PlannerRule.LOOKUP_JOIN)))) {
+                                    .with(
+                                            PlanSettings.of(
+                                                    Set.of(
+                                                            PlannerRule.INDEX_ACCESS,
+                                                            PlannerRule.LOOKUP_JOIN),
+                                                    PlanSettings.NO_COLLAPSE_LIMIT)))) {
                 for (String query : queries(searching)) {
                     assertThat(answer(searching, query))
                             .as(titleOf(query))

@@ -8,6 +8,7 @@ import com.sun.management.ThreadMXBean;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.optimize.Planner;
+import io.quorate.sql.optimize.option.PlanSettings;
 import io.quorate.sql.optimize.option.PlannerRule;
 import io.quorate.sql.script.LoneNode;
 import java.lang.management.ManagementFactory;
@@ -110,7 +111,11 @@ final class WholeCatalogJoinsTest {
 
     private Session openScanning() {
         return open(
-                new Planner().without(Set.of(PlannerRule.INDEX_ACCESS, PlannerRule.LOOKUP_JOIN)));
+                new Planner()
+                        .with(
+                                PlanSettings.of(
+                                        Set.of(PlannerRule.INDEX_ACCESS, PlannerRule.LOOKUP_JOIN),
+                                        PlanSettings.NO_COLLAPSE_LIMIT)));
     }
 
     private Session open(Planner planner) {

@@ -231,7 +231,13 @@ public sealed interface Rel {
     }
 
     /// @param condition over the left row followed by the right one; TRUE for a cross join
-    record Join(JoinKind kind, Rel left, Rel right, Expr condition) implements Rel {
+    /// @param isExplicit whether it is written with JOIN, so that `join_collapse_limit` applies to it
+    record Join(JoinKind kind, Rel left, Rel right, Expr condition, boolean isExplicit)
+            implements Rel {
+        public Join(JoinKind kind, Rel left, Rel right, Expr condition) {
+            this(kind, left, right, condition, false);
+        }
+
         @Override
         public List<SqlType> types() {
             return joinedTypes(kind, left, right);
@@ -244,12 +250,12 @@ public sealed interface Rel {
 
         @Override
         public Rel withInputs(List<Rel> inputs) {
-            return new Join(kind, inputs.get(0), inputs.get(1), condition);
+            return new Join(kind, inputs.get(0), inputs.get(1), condition, isExplicit);
         }
 
         @Override
         public Rel mapExpressions(UnaryOperator<Expr> mapping) {
-            return new Join(kind, left, right, mapping.apply(condition));
+            return new Join(kind, left, right, mapping.apply(condition), isExplicit);
         }
     }
 

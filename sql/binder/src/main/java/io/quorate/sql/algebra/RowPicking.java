@@ -97,7 +97,7 @@ final class RowPicking {
                     picksThrough(project.expressions(), project.input(), tested);
             case Rel.Filter(Rel input, Expr condition) ->
                     picks(condition) || picks(input, with(tested, List.of(condition)));
-            case Rel.Join(var _, Rel left, Rel right, Expr condition) ->
+            case Rel.Join(var _, Rel left, Rel right, Expr condition, _) ->
                     picksInJoin(left, right, List.of(condition), tested);
             case Rel.Lateral lateral ->
                     picksInJoin(lateral.left(), lateral.right(), Rels.expressions(lateral), tested);

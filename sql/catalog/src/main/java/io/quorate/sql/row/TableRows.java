@@ -64,6 +64,7 @@ public final class TableRows {
     private final int valueColumnsRead;
 
     private final boolean hasMissing;
+    private final boolean fetchesRows;
 
     // The positions of the system columns that are read; otherwise -1.
     private final int ctidPosition;
@@ -87,7 +88,13 @@ public final class TableRows {
 
     /// @param wantedPositions the columns that [#decode] reads, the others being NULL then; null for all
     public TableRows(TableDescriptor table, @Nullable BitSet wantedPositions) {
+        this(table, wantedPositions, false);
+    }
+
+    /// @param fetchesRows whether no index [covers][#isCoveredBy] the wanted columns, even if it has them
+    public TableRows(TableDescriptor table, @Nullable BitSet wantedPositions, boolean fetchesRows) {
         this.table = table;
+        this.fetchesRows = fetchesRows;
         rowPrefix = Keys.indexPrefix(table, table.primary()).toSlice();
         bucketParts = Buckets.typesOf(table.primary()).size();
         keyColumnsOffset = Buckets.columnsOffset(table.primary());
@@ -618,7 +625,7 @@ public final class TableRows {
                 return false;
             }
         }
-        return index.offers(Capability.RETURN_COLUMNS);
+        return !fetchesRows && index.offers(Capability.RETURN_COLUMNS);
     }
 
     /// A row with the values of the index's own columns alone: to be kept, for rows may be long.

@@ -7,6 +7,7 @@ import io.quorate.sql.optimize.cost.Cost;
 import io.quorate.sql.optimize.cost.CostModel;
 import io.quorate.sql.optimize.cost.CostedPlan;
 import io.quorate.sql.optimize.metadata.Metadata;
+import io.quorate.sql.optimize.option.PlannerRule;
 import io.quorate.sql.optimize.physical.operator.PlanBuilder;
 import io.quorate.sql.optimize.range.AccessPath;
 import io.quorate.sql.optimize.range.Slots;
@@ -16,6 +17,7 @@ import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.ScalarCompiler;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Plans the queries that leave nothing to choose, without Calcite: access to one row by a unique key, VALUES,
@@ -23,16 +25,20 @@ import org.jspecify.annotations.Nullable;
 final class FastPath {
     private final ScalarCompiler compiler;
     private final PlanBuilder builder;
+    private final boolean searchesKeys;
     private Cost cost = CostModel.pipelined(1);
 
-    private FastPath(PlanBuilder builder) {
+    private FastPath(PlanBuilder builder, Set<PlannerRule> rules) {
+        this.searchesKeys =
+                rules.contains(PlannerRule.INDEX_SCAN)
+                        && rules.contains(PlannerRule.INDEX_ONLY_SCAN);
         this.builder = builder;
         this.compiler = builder.compiler();
     }
 
     /// Null for any other query, of which nothing has been planned then.
-    static @Nullable CostedPlan plan(Rel query, PlanBuilder builder) {
-        FastPath path = new FastPath(builder);
+    static @Nullable CostedPlan plan(Rel query, PlanBuilder builder, Set<PlannerRule> rules) {
+        FastPath path = new FastPath(builder, rules);
         PlanNode plan = path.plan(query, Slots.all(query.types().size()));
         return plan == null ? null : new CostedPlan(plan, path.cost);
     }
@@ -50,7 +56,8 @@ final class FastPath {
                             compiler.compileAll(function.calls()),
                             function.ordinality(),
                             Metadata.UNKNOWN_ROWS);
-            case Rel.Filter(Rel.Scan scan, Expr condition) -> byKey(scan, condition, wanted);
+            case Rel.Filter(Rel.Scan scan, Expr condition) when searchesKeys ->
+                    byKey(scan, condition, wanted);
             case Rel.Filter(Rel.Values values, Expr condition) when values.rows().size() <= 1 -> {
                 PlanNode input = plan(values, wanted);
                 yield input == null

@@ -7,6 +7,7 @@ import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.algebra.BoundStatement.Assignment;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.optimize.normalize.Parameters;
+import io.quorate.sql.optimize.option.PlanSettings;
 import io.quorate.sql.optimize.option.PlannerRule;
 import io.quorate.sql.optimize.option.StageChoice;
 import io.quorate.sql.optimize.range.KnownValues;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class Planner {
     private final Statistics statistics;
     private final Set<PlannerRule> rules;
+    private final int joinCollapseLimit;
     private final StageChoice stages;
 
     /// Made at its first use: Calcite's rules take most of a second to load, and the fast path needs none.
@@ -42,6 +44,7 @@ public final class Planner {
         this(
                 statistics,
                 rules,
+                PlanSettings.NO_COLLAPSE_LIMIT,
                 StageChoice.AUTO,
                 Suppliers.memoize(() -> new Rewriter(rules, statistics)));
     }
@@ -49,10 +52,12 @@ public final class Planner {
     private Planner(
             Statistics statistics,
             Set<PlannerRule> rules,
+            int joinCollapseLimit,
             StageChoice stages,
             Supplier<Rewriter> rewriter) {
         this.statistics = statistics;
         this.rules = rules;
+        this.joinCollapseLimit = joinCollapseLimit;
         this.stages = stages;
         this.rewriter = rewriter;
     }
@@ -64,7 +69,9 @@ public final class Planner {
 
     /// The same planner with another setting of `distributed_queries`.
     public Planner with(StageChoice choice) {
-        return choice == stages ? this : new Planner(statistics, rules, choice, rewriter);
+        return choice == stages
+                ? this
+                : new Planner(statistics, rules, joinCollapseLimit, choice, rewriter);
     }
 
     /// The same planner for a node that reads the highest values of columns.
@@ -72,13 +79,14 @@ public final class Planner {
         return new Planner(statistics.with(values), rules).with(stages);
     }
 
-    /// The same planner without some physical operators, as `enable_*` settings ask.
-    public Planner without(Set<PlannerRule> operators) {
-        return operators.isEmpty()
+    /// The same planner under the settings of a session.
+    public Planner with(PlanSettings settings) {
+        return settings.equals(PlanSettings.DEFAULT)
                 ? this
                 : new Planner(
                         statistics,
-                        Sets.immutableEnumSet(Sets.difference(rules, operators)),
+                        Sets.immutableEnumSet(Sets.difference(rules, settings.disabledRules())),
+                        settings.joinCollapseLimit(),
                         stages,
                         rewriter);
     }
@@ -125,7 +133,14 @@ public final class Planner {
     private StatementPlanner newStatement(KnownValues known) {
         return new StatementPlanner(
                 (changes, expansion) ->
-                        new QueryPlanner(statistics, rules, rewriter, stages, changes, expansion),
+                        new QueryPlanner(
+                                statistics,
+                                rules,
+                                joinCollapseLimit,
+                                rewriter,
+                                stages,
+                                changes,
+                                expansion),
                 known);
     }
 }

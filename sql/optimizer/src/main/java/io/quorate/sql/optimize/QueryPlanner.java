@@ -52,6 +52,7 @@ import org.jspecify.annotations.Nullable;
 final class QueryPlanner implements ScalarCompiler.SubqueryPlanner, StatementScope {
     private final Statistics statistics;
     private final Set<PlannerRule> rules;
+    private final int joinCollapseLimit;
     private final Supplier<Rewriter> rewriter;
     private final StageChoice stages;
     private final PlanBuilder builder;
@@ -82,6 +83,7 @@ final class QueryPlanner implements ScalarCompiler.SubqueryPlanner, StatementSco
     QueryPlanner(
             Statistics statistics,
             Set<PlannerRule> rules,
+            int joinCollapseLimit,
             Supplier<Rewriter> rewriter,
             StageChoice stages,
             Function<BoundStatement, PlanNode> changes,
@@ -89,6 +91,7 @@ final class QueryPlanner implements ScalarCompiler.SubqueryPlanner, StatementSco
         this.expansion = expansion;
         this.statistics = statistics;
         this.rules = rules;
+        this.joinCollapseLimit = joinCollapseLimit;
         this.rewriter = rewriter;
         this.stages = stages;
         ScalarCompiler compiler = new ScalarCompiler(this, rules.contains(PlannerRule.HASH_LISTS));
@@ -135,13 +138,20 @@ final class QueryPlanner implements ScalarCompiler.SubqueryPlanner, StatementSco
     }
 
     private LatePlanning latePlanning() {
-        return new LatePlanning(statistics, rules, rewriter, stages, Map.copyOf(commonTableRows));
+        return new LatePlanning(
+                statistics,
+                rules,
+                joinCollapseLimit,
+                rewriter,
+                stages,
+                Map.copyOf(commonTableRows));
     }
 
     /// Plans expressions and queries whose partitions are chosen, with a new planner each time.
     private record LatePlanning(
             Statistics statistics,
             Set<PlannerRule> rules,
+            int joinCollapseLimit,
             Supplier<Rewriter> rewriter,
             StageChoice stages,
             Map<Integer, Double> commonTableRows) {
@@ -170,6 +180,7 @@ final class QueryPlanner implements ScalarCompiler.SubqueryPlanner, StatementSco
                     new QueryPlanner(
                             statistics,
                             rules,
+                            joinCollapseLimit,
                             rewriter,
                             stages,
                             _ -> {
@@ -309,7 +320,7 @@ final class QueryPlanner implements ScalarCompiler.SubqueryPlanner, StatementSco
         picksForLocks |= hasLocks && Rechecks.picksForLocks(bound, statementTables);
         Rel query = QueryNormalizer.apply(expansion.apply(rechecked), rules);
         CostedPlan fast =
-                rules.contains(PlannerRule.FAST_PATH) ? FastPath.plan(query, builder) : null;
+                rules.contains(PlannerRule.FAST_PATH) ? FastPath.plan(query, builder, rules) : null;
         if (fast != null) {
             return fast;
         }
@@ -325,6 +336,7 @@ final class QueryPlanner implements ScalarCompiler.SubqueryPlanner, StatementSco
                                             new ToCalcite(cluster, statistics).convert(query))),
                     firstRowOnly,
                     rules,
+                    joinCollapseLimit,
                     this,
                     builder);
         } catch (RuntimeException failure) {

@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /// Generated join trees give PostgreSQL's answers under plans of all shapes: the planner is told other table sizes for
-/// each query, and repeats it without one of the rules for joins.
+/// each query, and repeats it without one of the rules for joins, and under random settings for plans.
 @Scaled
 @DefaultTier
 class JoinTreesTest {
@@ -39,6 +39,16 @@ class JoinTreesTest {
                     PlannerRule.COMMUTE_JOINS,
                     PlannerRule.FILTER_INTO_JOIN,
                     PlannerRule.PULL_UP_PROJECTIONS);
+
+    private static final List<String> METHODS =
+            List.of(
+                    "seqscan",
+                    "indexscan",
+                    "indexonlyscan",
+                    "bitmapscan",
+                    "nestloop",
+                    "hashjoin",
+                    "mergejoin");
 
     /// A handful of rows, so that batches overflow.
     private static final long ROW_BYTES = 2000;
@@ -67,10 +77,12 @@ class JoinTreesTest {
             planners.add(planning(cramped, EnumSet.allOf(PlannerRule.class)));
             JOIN_RULES.forEach(
                     rule -> planners.add(planning(roomy, EnumSet.complementOf(EnumSet.of(rule)))));
+            planners.add(planning(cramped, EnumSet.allOf(PlannerRule.class)));
             sources.addAll(planners);
             List<Comparison> comparisons =
                     planners.stream().map(each -> new Comparison(postgres, each)).toList();
             int batched = 0;
+            int merged = 0;
             for (;
                     number < QUERIES && comparisons.stream().noneMatch(Comparison::isFull);
                     number++) {
@@ -79,6 +91,15 @@ class JoinTreesTest {
                 comparisons
                         .get(2 + number % JOIN_RULES.size())
                         .compare(number, query.sql(), query.judge());
+                assertThat(planners.getLast().ask(settings())).isInstanceOf(Answer.Rows.class);
+                comparisons.getLast().compare(number, query.sql(), query.judge());
+                if (merged < QUERIES / 20
+                        && planners.getLast()
+                                .ask("EXPLAIN " + query.sql())
+                                .toString()
+                                .contains("Merge Cond")) {
+                    merged++;
+                }
                 if (batched < QUERIES / 20
                         && planners.getFirst().ask("EXPLAIN " + query.sql())
                                 instanceof Answer.Rows plan) {
@@ -89,9 +110,20 @@ class JoinTreesTest {
             assertThat(comparisons.stream().map(Comparison::finish).collect(Collectors.joining()))
                     .isEmpty();
             assertThat(batched).as("plans with a batched join").isEqualTo(QUERIES / 20);
+            assertThat(merged).as("plans with a merge join").isEqualTo(QUERIES / 20);
         } finally {
             sources.forEach(Answer.Source::close);
         }
+    }
+
+    private String settings() {
+        Chance random = new Chance(-seed(), number);
+        StringBuilder script = new StringBuilder("SET join_collapse_limit = ");
+        script.append(random.oneOf("1", "1", "2", "3", "8"));
+        for (String method : METHODS) {
+            script.append("; SET enable_%s = %s".formatted(method, random.in100(55)));
+        }
+        return script.toString();
     }
 
     private Answer.Source planning(LoneNode node, Set<PlannerRule> rules) {

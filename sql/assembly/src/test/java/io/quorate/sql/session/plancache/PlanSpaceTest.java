@@ -18,6 +18,7 @@ import io.quorate.sql.catalog.SchemaReads;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.optimize.Planner;
+import io.quorate.sql.optimize.option.PlanSettings;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.system.SystemCatalog;
 import io.quorate.sql.system.TestSchemas;
@@ -45,7 +46,7 @@ final class PlanSpaceTest {
                                     _ -> {})
                             .views());
     private final HeapBudget heap = new HeapBudget(1 << 29);
-    private final PlanSpace space = new PlanCache(heap).space(schema, PATH);
+    private final PlanSpace space = new PlanCache(heap).space(schema, PATH, PlanSettings.DEFAULT);
     private final Principal role = Principal.of(schema, RoleDirectory.SUPERUSER);
     private final StatementText text = new StatementText();
 

@@ -598,9 +598,18 @@ public final class FromBinder {
 
     /// The left item followed by the right one, which may be lateral to it.
     public Item joined(JoinKind kind, Item left, Item right, Expr condition) {
+        return joined(kind, left, right, condition, false);
+    }
+
+    /// As [#joined], for a join that is written with JOIN.
+    Item explicitlyJoined(JoinKind kind, Item left, Item right, Expr condition) {
+        return joined(kind, left, right, condition, true);
+    }
+
+    private Item joined(JoinKind kind, Item left, Item right, Expr condition, boolean isExplicit) {
         Rel rel =
                 right.lateral().isEmpty()
-                        ? new Rel.Join(kind, left.rel(), right.rel(), condition)
+                        ? new Rel.Join(kind, left.rel(), right.rel(), condition, isExplicit)
                         : new Rel.Lateral(
                                 kind, left.rel(), right.rel(), right.lateral(), condition);
         Item shifted = shifted(right, left.width());

@@ -81,13 +81,13 @@ final class JoinBinder {
                 joined = withUsingAlias(joined, usingAlias, join.using().size());
             }
         } else {
-            joined = from.joined(kind, left, right, Expr.Constant.TRUE);
+            joined = from.explicitlyJoined(kind, left, right, Expr.Constant.TRUE);
             Expression condition = join.condition();
             if (condition != null) {
                 Expr bound =
                         new ExpressionBinder(binding, joined.scope(base), Place.JOIN)
                                 .bindCondition(condition, "JOIN/ON");
-                joined = from.joined(kind, left, right, bound);
+                joined = from.explicitlyJoined(kind, left, right, bound);
             }
         }
         TableExpression.TableAlias alias = join.alias();
@@ -191,7 +191,7 @@ final class JoinBinder {
             restLeft.remove(one);
             restRight.remove(other);
         }
-        Item joined = from.joined(kind, left, right, Exprs.and(conditions));
+        Item joined = from.explicitlyJoined(kind, left, right, Exprs.and(conditions));
         List<Scope.Column> columns = new ArrayList<>(merged);
         columns.addAll(restLeft);
         columns.addAll(restRight);

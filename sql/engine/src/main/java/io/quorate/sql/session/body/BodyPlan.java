@@ -18,6 +18,7 @@ import io.quorate.sql.nested.BodyStatement;
 import io.quorate.sql.nested.BodyType;
 import io.quorate.sql.nested.Variables;
 import io.quorate.sql.nested.Variables.Variable;
+import io.quorate.sql.optimize.option.PlanSettings;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
@@ -185,6 +186,7 @@ final class BodyPlan implements BodyStatement, BodyExpression {
 
         private @Nullable List<NestedTables.Lock> plannedLocks;
         private @Nullable CompiledPlan generic;
+        private PlanSettings genericSettings = PlanSettings.DEFAULT;
         private @Nullable SimpleExpression simple;
         private boolean isExamined;
         private long validAt = -1;
@@ -272,8 +274,16 @@ final class BodyPlan implements BodyStatement, BodyExpression {
 
         /// The plan for one run, if the session's role may run it.
         CompiledPlan planFor(StatementPlanner planner, @Nullable Object[] values) {
-            CompiledPlan plan = generic == null ? planner.compile(tree, recorded) : generic;
-            generic = plan;
+            CompiledPlan plan = generic;
+            PlanSettings settings = planner.settings();
+            if (plan == null || !genericSettings.equals(settings)) {
+                if (plan != null) {
+                    plan.variants().clear();
+                }
+                plan = planner.compile(tree, recorded);
+                generic = plan;
+                genericSettings = settings;
+            }
             return planner.planOf(plan, statement(), values);
         }
     }

@@ -3,10 +3,11 @@ package io.quorate.sql.session.plancache;
 import io.quorate.common.cache.CacheMap;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaReads;
+import io.quorate.sql.optimize.option.PlanSettings;
 import io.quorate.sql.type.value.HeapSize;
 import java.util.List;
 
-/// The cached plans of one database and search path, for all versions of the schema. It refers to no schema, so an idle one keeps
+/// The cached plans of one database, search path and plan settings, for all versions of the schema. It refers to no schema, so an idle one keeps
 /// no old catalog alive.
 final class PathPlans {
     /// Of this object and its empty maps.
@@ -14,11 +15,13 @@ final class PathPlans {
 
     final long database;
     final List<String> searchPath;
+    final PlanSettings settings;
     final CacheMap<String, PlanVariants> byText = new CacheMap<>(PlanVariants::evict);
     final CacheMap<TextKey, Shape> shapes = new CacheMap<>(shape -> shape.plans.clear());
     private volatile boolean isRetired;
 
-    PathPlans(long database, List<String> searchPath) {
+    PathPlans(long database, List<String> searchPath, PlanSettings settings) {
+        this.settings = settings;
         this.database = database;
         this.searchPath = searchPath;
     }

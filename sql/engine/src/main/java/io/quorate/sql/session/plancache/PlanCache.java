@@ -5,10 +5,11 @@ import io.quorate.common.cache.CacheMap;
 import io.quorate.common.memory.HeapBudget;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.optimize.option.PlanSettings;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// The plans of a node, by database and search path. Memory alone limits the number of paths: an unused one is evicted like a plan.
+/// The plans of a node, by database, search path and plan settings. Memory alone limits the number of paths: an unused one is evicted like a plan.
 public final class PlanCache {
     /// An outdated plan is never used, but it keeps old descriptors alive until so many versions have passed.
     private static final int VERSIONS_PER_SWEEP = 32;
@@ -26,18 +27,21 @@ public final class PlanCache {
         return budget;
     }
 
-    private record Key(long database, List<String> searchPath) {}
+    private record Key(long database, List<String> searchPath, PlanSettings settings) {}
 
     /// A space for one session with temporary objects, which has to retire it.
-    public PlanSpace privateSpace(Schema schema, List<String> searchPath) {
+    public PlanSpace privateSpace(Schema schema, List<String> searchPath, PlanSettings settings) {
         return new PlanSpace(
-                schema, new PathPlans(schema.databaseOid(), searchPath), () -> {}, budget);
+                schema,
+                new PathPlans(schema.databaseOid(), searchPath, settings),
+                () -> {},
+                budget);
     }
 
     /// @param schema the newest that the node knows, and nothing that only one session sees
-    public PlanSpace space(Schema schema, List<String> searchPath) {
+    public PlanSpace space(Schema schema, List<String> searchPath, PlanSettings settings) {
         sweepIfDue(schema.catalog());
-        Key key = new Key(schema.databaseOid(), searchPath);
+        Key key = new Key(schema.databaseOid(), searchPath, settings);
         PathPlans known = paths.get(key);
         PathPlans plans = known != null ? known : add(key);
         return new PlanSpace(schema, plans, paths.readMarker(key), budget);
@@ -46,7 +50,7 @@ public final class PlanCache {
     private synchronized PathPlans add(Key key) {
         PathPlans plans = paths.get(key);
         if (plans == null) {
-            plans = new PathPlans(key.database(), key.searchPath());
+            plans = new PathPlans(key.database(), key.searchPath(), key.settings());
             paths.put(key, plans, plans.bytes(), budget);
         }
         return plans;

@@ -9,13 +9,14 @@ import io.quorate.sql.bind.scope.OpenLiterals.Hole;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaReads;
 import io.quorate.sql.exec.CompiledPlan;
+import io.quorate.sql.optimize.option.PlanSettings;
 import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The plans that are valid for one schema and search path. For all sessions that have both. The spaces of a database's
+/// The plans that are valid for one schema, search path and plan settings. For all sessions that have those. The spaces of a database's
 /// versions share their entries, and each skips those that do not hold in its schema.
 public final class PlanSpace {
 
@@ -55,10 +56,12 @@ public final class PlanSpace {
         return other == schema ? this : new PlanSpace(other, entries, onUse, budget);
     }
 
-    public boolean isFor(Schema wantedSchema, List<String> wantedPath) {
+    public boolean isFor(
+            Schema wantedSchema, List<String> wantedPath, PlanSettings wantedSettings) {
         // The path of a session stays the same object while nothing changes.
         return !entries.isRetired()
                 && schema == wantedSchema
+                && entries.settings.equals(wantedSettings)
                 && (entries.searchPath == wantedPath || entries.searchPath.equals(wantedPath));
     }
 

@@ -7,6 +7,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaReads;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.exec.CompiledPlan;
+import io.quorate.sql.optimize.option.PlanSettings;
 import io.quorate.sql.optimize.option.StageChoice;
 import io.quorate.sql.session.plancache.CachedPlan;
 import io.quorate.sql.session.plancache.PlanCache;
@@ -18,7 +19,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The plans that a session finds by the texts it is sent. It finds none while it sees another catalog than the node's newest, or
-/// has its statements planned in another way.
+/// overrules the choice of stages.
 public final class CachedPlans {
     /// The parameter types of a statement that declares none.
     public static final int[] UNDECLARED = {};
@@ -56,24 +57,27 @@ public final class CachedPlans {
         if ((isPrivate
                         ? schema.catalog() != schemas.catalog()
                         : schema != schemas.catalog().schema(schema.databaseOid()))
-                || session.stages() != StageChoice.AUTO
-                || !session.disabledRules().isEmpty()) {
+                || session.stages() != StageChoice.AUTO) {
             return null;
         }
         List<String> searchPath = session.searchPath();
+        PlanSettings settings = session.planSettings();
         PlanSpace space = lastSpace;
-        if (space == null || !space.isFor(schema, searchPath)) {
-            space = isPrivate ? privateSpace(schema, searchPath) : plans.space(schema, searchPath);
+        if (space == null || !space.isFor(schema, searchPath, settings)) {
+            space =
+                    isPrivate
+                            ? privateSpace(schema, searchPath, settings)
+                            : plans.space(schema, searchPath, settings);
             lastSpace = space;
         }
         return space;
     }
 
-    private PlanSpace privateSpace(Schema schema, List<String> searchPath) {
+    private PlanSpace privateSpace(Schema schema, List<String> searchPath, PlanSettings settings) {
         PlanSpace space = privateSpace == null ? null : privateSpace.in(schema);
-        if (space == null || !space.isFor(schema, searchPath)) {
+        if (space == null || !space.isFor(schema, searchPath, settings)) {
             release();
-            space = plans.privateSpace(schema, searchPath);
+            space = plans.privateSpace(schema, searchPath, settings);
         }
         privateSpace = space;
         return space;

@@ -1,7 +1,6 @@
 package io.quorate.sql.session.prepared;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.sql.access.Principal;
 import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.api.Client;
@@ -14,6 +13,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.monitor.NormalizedStatement;
+import io.quorate.sql.optimize.option.PlanSettings;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.plan.PhysicalPlan;
@@ -61,6 +61,7 @@ public final class StatementHandle implements Prepared, ScriptStatement {
     private @Nullable CompiledPlan parameterChecks;
 
     private List<String> plannedPath = List.of();
+    private PlanSettings plannedSettings = PlanSettings.DEFAULT;
     private final PlanChoice choice = new PlanChoice();
 
     /// For plans of single runs; null until one is made.
@@ -104,7 +105,7 @@ public final class StatementHandle implements Prepared, ScriptStatement {
                         columnsOf(session, plan.physical().columns()),
                         null,
                         TextValues.NONE);
-        handle.planned(plan, session.searchPath());
+        handle.planned(plan, session);
         return handle;
     }
 
@@ -128,7 +129,7 @@ public final class StatementHandle implements Prepared, ScriptStatement {
                         columnsOf(session, plan.physical().columns()),
                         known,
                         literals);
-        handle.asCacheable().planned(known, session.searchPath());
+        handle.asCacheable().planned(known, session);
         handle.sessionLiterals =
                 SessionLiterals.of(text, declared, known, literals.literals(), session.schema());
         handle.parameterTypes =
@@ -192,12 +193,12 @@ public final class StatementHandle implements Prepared, ScriptStatement {
         return isCacheable;
     }
 
-    void planned(CachedPlan cached, List<String> searchPath) {
-        planned(cached.plan(), searchPath);
+    void planned(CachedPlan cached, SessionScope session) {
+        planned(cached.plan(), session);
         planBytes = cached.bytes();
     }
 
-    void planned(CompiledPlan newPlan, List<String> searchPath) {
+    void planned(CompiledPlan newPlan, SessionScope session) {
         plan = newPlan;
         hasPlan = true;
         writes = newPlan.physical().writes();
@@ -208,28 +209,30 @@ public final class StatementHandle implements Prepared, ScriptStatement {
         dropped = null;
         bound = null;
         sessionLiterals = null;
-        plannedPath = searchPath;
+        plannedPath = session.searchPath();
+        plannedSettings = session.planSettings();
         parameterTypes = newPlan.physical().parameterTypes();
         parameterOids = null;
     }
 
-    /// The plan, if it is valid in this schema and was made for this search path and the policies of this role.
-    @Nullable CompiledPlan planFor(Schema schema, List<String> searchPath, Principal role) {
+    /// The plan, if it is valid in this schema and was made for the session's search path, plan settings and policies.
+    @Nullable CompiledPlan planFor(Schema schema, SessionScope session) {
         if (dropped != null) {
             plan = dropped.get();
             dropped = null;
         }
         return plan != null
-                        && plan.holdsFor(schema, role)
-                        && plannedPath.equals(searchPath)
+                        && plan.holdsFor(schema, session.principal())
+                        && plannedPath.equals(session.searchPath())
+                        && plannedSettings.equals(session.planSettings())
                         && (sessionLiterals == null || sessionLiterals.holdIn(schema))
                 ? plan
                 : null;
     }
 
     /// The tree as it was bound last, if its plan is still valid.
-    @Nullable BoundStatement boundFor(Schema schema, List<String> searchPath, Principal role) {
-        return planFor(schema, searchPath, role) == null ? null : bound;
+    @Nullable BoundStatement boundFor(Schema schema, SessionScope session) {
+        return planFor(schema, session) == null ? null : bound;
     }
 
     /// Takes what the statement is bound to, in the schema for which it was planned last.
@@ -415,7 +418,7 @@ public final class StatementHandle implements Prepared, ScriptStatement {
             }
             firstRun.readAgain(parameterTypes, types, session.format());
         }
-        planned(newPlan, session.searchPath());
+        planned(newPlan, session);
     }
 
     /// Whether it has a plan, which has inferred the type of a parameter.

@@ -34,6 +34,7 @@ import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.nested.Variables;
 import io.quorate.sql.optimize.Planner;
+import io.quorate.sql.optimize.option.PlanSettings;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Query;
@@ -255,7 +256,7 @@ public final class StatementPlanner {
     /// through the cache, so that ANALYZE or DDL costs one for the node and not one for each session.
     public CompiledPlan genericPlanOf(StatementHandle handle, Schema schema) {
         memory.use(handle);
-        CompiledPlan known = handle.planFor(schema, session.searchPath(), session.principal());
+        CompiledPlan known = handle.planFor(schema, session);
         if (known != null) {
             return known;
         }
@@ -285,7 +286,7 @@ public final class StatementPlanner {
                     .withRoutine("RevalidateCachedQuery");
         }
         if (cached != null) {
-            handle.planned(cached, session.searchPath());
+            handle.planned(cached, session);
         } else {
             handle.replanned(plan, schema, session);
             handle.plannedIn(clock.nanos() - beganNanos);
@@ -295,7 +296,7 @@ public final class StatementPlanner {
 
     /// As [#genericPlanOf], but null where that would plan again.
     public @Nullable CompiledPlan validPlanOf(StatementHandle handle, Schema schema) {
-        return handle.planFor(schema, session.searchPath(), session.principal());
+        return handle.planFor(schema, session);
     }
 
     /// A plan to run now, if the session's role may.
@@ -415,7 +416,7 @@ public final class StatementPlanner {
     }
 
     private BoundStatement boundOf(StatementHandle handle, Schema schema) {
-        BoundStatement bound = handle.boundFor(schema, session.searchPath(), session.principal());
+        BoundStatement bound = handle.boundFor(schema, session);
         if (bound == null) {
             bound =
                     bind(handle.statement(), schema, handle.typesOfPlan(), OpenLiterals.none())
@@ -522,8 +523,13 @@ public final class StatementPlanner {
                 .holdFor(session.principal(), schema, session.isInReferentialAction());
     }
 
+    /// The settings under which the session's plans are made now.
+    public PlanSettings settings() {
+        return session.planSettings();
+    }
+
     private Planner planner() {
-        return planner.with(session.stages()).without(session.disabledRules());
+        return planner.with(session.stages()).with(session.planSettings());
     }
 
     /// Planning changes nothing, so a bug there fails only this statement.

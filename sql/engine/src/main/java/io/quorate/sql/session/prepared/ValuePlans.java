@@ -4,7 +4,7 @@ import io.quorate.common.cache.CacheBudget;
 import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.optimize.Planner;
-import io.quorate.sql.optimize.option.PlannerRule;
+import io.quorate.sql.optimize.option.PlanSettings;
 import io.quorate.sql.optimize.option.StageChoice;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.RuntimePruning;
@@ -14,7 +14,6 @@ import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.value.HeapSize;
 import java.util.List;
-import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +33,7 @@ final class ValuePlans {
     private final CacheBudget budget;
     private final BiFunction<CompiledPlan, Function<Planner, PhysicalPlan>, CompiledPlan> optimizer;
 
-    private record Key(Object valueClass, StageChoice stages, Set<PlannerRule> disabledRules) {}
+    private record Key(Object valueClass, StageChoice stages, PlanSettings settings) {}
 
     /// @param isCustom false if it differs from the generic plan at most in its partitions
     record Chosen(CompiledPlan plan, boolean isCustom) {}
@@ -113,7 +112,7 @@ final class ValuePlans {
             Object valueClass,
             @Nullable Object[] values,
             Function<Planner, PhysicalPlan> planning) {
-        Key key = new Key(valueClass, session.stages(), session.disabledRules());
+        Key key = new Key(valueClass, session.stages(), session.planSettings());
         CompiledPlan variant = plan.variants().get(key);
         if (variant != null) {
             return variant;

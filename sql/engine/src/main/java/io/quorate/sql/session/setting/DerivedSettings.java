@@ -4,6 +4,7 @@ import io.quorate.common.check.Check;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.dialect.Difference;
+import io.quorate.sql.optimize.option.PlanSettings;
 import io.quorate.sql.optimize.option.PlannerRule;
 import io.quorate.sql.optimize.option.StageChoice;
 import io.quorate.sql.type.ObjectNames;
@@ -21,23 +22,21 @@ import org.jspecify.annotations.Nullable;
 
 /// What every value and every name needs to know of the settings, kept until one of them changes.
 public final class DerivedSettings {
-    /// The settings that switch an operator off.
-    private static final Map<String, PlannerRule> OPERATOR_SWITCHES =
-            Map.of(
-                    "constraint_exclusion",
-                    PlannerRule.CONSTRAINT_EXCLUSION,
-                    "enable_bitmapscan",
-                    PlannerRule.TERM_SEARCH,
-                    "enable_indexscan",
-                    PlannerRule.VECTOR_SEARCH,
-                    "enable_incremental_sort",
-                    PlannerRule.INCREMENTAL_SORT,
-                    "enable_mergejoin",
-                    PlannerRule.MERGE_JOIN,
-                    "enable_seqscan",
-                    PlannerRule.TABLE_SCAN,
-                    "enable_tidscan",
-                    PlannerRule.ROW_KEY_ACCESS);
+    /// The settings that switch operators off.
+    private static final Map<String, Set<PlannerRule>> OPERATOR_SWITCHES =
+            Map.ofEntries(
+                    Map.entry("constraint_exclusion", Set.of(PlannerRule.CONSTRAINT_EXCLUSION)),
+                    Map.entry("enable_bitmapscan", Set.of(PlannerRule.BITMAP_SCAN)),
+                    Map.entry("enable_hashjoin", Set.of(PlannerRule.HASH_JOIN)),
+                    Map.entry("enable_incremental_sort", Set.of(PlannerRule.INCREMENTAL_SORT)),
+                    Map.entry("enable_indexonlyscan", Set.of(PlannerRule.INDEX_ONLY_SCAN)),
+                    Map.entry(
+                            "enable_indexscan",
+                            Set.of(PlannerRule.INDEX_SCAN, PlannerRule.VECTOR_SEARCH)),
+                    Map.entry("enable_mergejoin", Set.of(PlannerRule.MERGE_JOIN)),
+                    Map.entry("enable_nestloop", Set.of(PlannerRule.NESTED_LOOP)),
+                    Map.entry("enable_seqscan", Set.of(PlannerRule.TABLE_SCAN)),
+                    Map.entry("enable_tidscan", Set.of(PlannerRule.ROW_KEY_ACCESS)));
 
     /// The other settings that are read.
     private static final Set<String> INPUTS =
@@ -46,6 +45,7 @@ public final class DerivedSettings {
                     "search_path",
                     "read_consistency",
                     "distributed_queries",
+                    "join_collapse_limit",
                     "timezone",
                     "datestyle",
                     "intervalstyle",
@@ -69,7 +69,7 @@ public final class DerivedSettings {
             String searchPath,
             SessionFormat plain,
             StageChoice stages,
-            Set<PlannerRule> disabledRules) {}
+            PlanSettings planSettings) {}
 
     /// The schemas of `search_path` that exist in a schema.
     private record Path(
@@ -136,8 +136,8 @@ public final class DerivedSettings {
         return read().stages();
     }
 
-    public Set<PlannerRule> disabledRules() {
-        return read().disabledRules();
+    public PlanSettings planSettings() {
+        return read().planSettings();
     }
 
     private Read read() {
@@ -155,7 +155,9 @@ public final class DerivedSettings {
                             path,
                             plainFormat(),
                             StageChoice.valueOf(stages.toUpperCase(Locale.ROOT)),
-                            switchedOff());
+                            PlanSettings.of(
+                                    switchedOff(),
+                                    Integer.parseInt(require("join_collapse_limit"))));
             read = last;
         }
         return last;
@@ -173,9 +175,9 @@ public final class DerivedSettings {
 
     private Set<PlannerRule> switchedOff() {
         Set<PlannerRule> rules = EnumSet.noneOf(PlannerRule.class);
-        OPERATOR_SWITCHES.forEach((name, rule) -> {
+        OPERATOR_SWITCHES.forEach((name, switched) -> {
             if (require(name).equals("off")) {
-                rules.add(rule);
+                rules.addAll(switched);
             }
         });
         return rules;

@@ -122,9 +122,12 @@ final class SettingCatalog {
         applied("default_transaction_read_only", "off", bool());
         applied("distributed_queries", "auto", oneOf("auto", "on", "off"));
         applied("enable_bitmapscan", "on", bool());
+        applied("enable_hashjoin", "on", bool());
         applied("enable_incremental_sort", "on", bool());
+        applied("enable_indexonlyscan", "on", bool());
         applied("enable_indexscan", "on", bool());
         applied("enable_mergejoin", "on", bool());
+        applied("enable_nestloop", "on", bool());
         applied("enable_seqscan", "on", bool());
         applied("enable_tidscan", "on", bool());
         applied("extra_float_digits", "1", NumberRule.count(-15, 3));
@@ -134,6 +137,7 @@ final class SettingCatalog {
                 "IntervalStyle",
                 "postgres",
                 oneOf("postgres", "postgres_verbose", "sql_standard", "iso_8601"));
+        applied("join_collapse_limit", "8", NumberRule.count(1, Integer.MAX_VALUE));
         applied("lock_timeout", "0", ANY_MILLIS);
         applied(Settings.SLOT_KEEP_TIME, "0", new NumberRule(true, "ms", 0, 30 * 86_400_000.0));
         applied("max_staleness", "10s", STALENESS);

@@ -12,7 +12,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.exec.coprocessor.PureContext;
 import io.quorate.sql.function.CallContext;
-import io.quorate.sql.optimize.option.PlannerRule;
+import io.quorate.sql.optimize.option.PlanSettings;
 import io.quorate.sql.optimize.option.StageChoice;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Statement;
@@ -34,7 +34,6 @@ import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.tid.RowPositions;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -177,8 +176,8 @@ public final class SessionScope {
     }
 
     /// The optimizations that its settings switch off.
-    public Set<PlannerRule> disabledRules() {
-        return derived.disabledRules();
+    public PlanSettings planSettings() {
+        return derived.planSettings();
     }
 
     public SessionUsage usage() {

@@ -51,9 +51,6 @@ public final class CostModel {
 
     private static final double COMPUTED_SEARCH_CPU = 20;
 
-    /// Added to a table scan under `enable_seqscan = off`.
-    public static final Cost DISABLED = Cost.ofCpu(1e10);
-
     /// Added to a scan of all rows of a system view that has keys. Such a view grows with the catalog while its plans stay cached,
     /// so they assume a large catalog.
     public static final Cost WHOLE_KEYED_VIEW = Cost.ofCpu(100_000);
@@ -238,6 +235,11 @@ public final class CostModel {
 
     public static Cost mergeJoin(double outerRows, double innerRows) {
         return Cost.ofCpu((outerRows + innerRows) * MERGE_CPU);
+    }
+
+    /// A merge join with the sorts of its inputs.
+    public static Cost sortMergeJoin(double outerRows, double innerRows) {
+        return mergeJoin(outerRows, innerRows).plus(sort(outerRows)).plus(sort(innerRows));
     }
 
     /// Costs more than a hash join of the same inputs, whose time depends less on wrong estimates.

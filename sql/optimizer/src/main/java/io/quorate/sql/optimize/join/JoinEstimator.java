@@ -10,6 +10,7 @@ import io.quorate.sql.optimize.metadata.Equality;
 import io.quorate.sql.optimize.metadata.Metadata;
 import io.quorate.sql.optimize.metadata.RowCounts;
 import io.quorate.sql.optimize.metadata.Selectivities;
+import io.quorate.sql.optimize.option.PlannerRule;
 import io.quorate.sql.optimize.range.Slots;
 import io.quorate.sql.optimize.rel.MultiJoin;
 import io.quorate.sql.optimize.rel.Nodes;
@@ -22,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.DoubleFunction;
 import java.util.stream.Stream;
 import org.apache.calcite.rel.RelNode;
@@ -50,6 +52,7 @@ final class JoinEstimator {
     private final JoinGraph graph;
     private final MultiJoin row;
     private final InputCosts costs;
+    private final Set<PlannerRule> rules;
 
     /// The condition of each dependent input has the input's number; the others' are empty. Then come the edges of
     /// inner joins.
@@ -68,7 +71,8 @@ final class JoinEstimator {
     private final Map<List<Expr>, Double> partSelectivities = new HashMap<>();
 
     /// @param row the graph's inputs side by side
-    JoinEstimator(JoinGraph graph, MultiJoin row, InputCosts costs) {
+    JoinEstimator(JoinGraph graph, MultiJoin row, InputCosts costs, Set<PlannerRule> rules) {
+        this.rules = rules;
         this.graph = graph;
         this.row = row;
         this.costs = costs;
@@ -249,18 +253,33 @@ final class JoinEstimator {
         return tree.isLeaf() ? ownSelectivities[tree.firstInput()] : 1;
     }
 
-    /// The cost of a hash join or nested loop, with its inputs.
+    /// The cost of a join that reads both sides, with its inputs.
     private double hashing(JoinTree left, JoinTree right, BitSet condition) {
         boolean swaps =
                 right.rows() > left.rows()
                         && (kindOf(right) == JoinKind.INNER || kindOf(right) == JoinKind.LEFT);
         double outerRows = swaps ? right.rows() : left.rows();
         double innerRows = swaps ? left.rows() : right.rows();
-        Cost own =
-                hashKeys(left, right, condition) > 0
-                        ? CostModel.hashJoin(outerRows, innerRows)
-                        : CostModel.nestedLoop(outerRows, innerRows);
+        Cost own = ofMethod(hashKeys(left, right, condition) > 0, outerRows, innerRows);
         return left.cost() + (right.cost() + own.total()) * rightShare(left, right);
+    }
+
+    /// Returns the cost of the cheapest method that is enabled, without its inputs.
+    private Cost ofMethod(boolean hasKeys, double outerRows, double innerRows) {
+        if (hasKeys && rules.contains(PlannerRule.HASH_JOIN)) {
+            return CostModel.hashJoin(outerRows, innerRows);
+        }
+        Cost loop =
+                CostModel.nestedLoop(outerRows, innerRows)
+                        .disabledIf(!rules.contains(PlannerRule.NESTED_LOOP));
+        if (!hasKeys) {
+            return loop;
+        }
+        Cost other =
+                rules.contains(PlannerRule.MERGE_JOIN)
+                        ? CostModel.sortMergeJoin(outerRows, innerRows)
+                        : CostModel.hashJoin(outerRows, innerRows).disabledIf(true);
+        return other.isLt(loop) ? other : loop;
     }
 
     /// Returns how much of its right side a join is expected to read. A semi-join or anti-join with

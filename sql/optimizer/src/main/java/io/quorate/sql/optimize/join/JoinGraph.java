@@ -28,7 +28,8 @@ import org.apache.calcite.rel.logical.LogicalProject;
 /// - a dependent input joins a subtree that has every input that its condition reads;
 /// - any other conjunct is evaluated as soon as its inputs are joined.
 ///
-/// Nothing moves into or out of a dependent input, whose own joins are another graph. A full join is one input.
+/// Nothing moves into or out of a dependent input, whose own joins are another graph. A full join is one input,
+/// and so is a closed [MultiJoin] below the root.
 /// Expressions read the columns of all inputs in order, including those that a semi-join hides.
 final class JoinGraph {
     /// @param kind how it is joined; INNER unless it is dependent
@@ -47,7 +48,10 @@ final class JoinGraph {
     /// @param movesOuterJoins false to take every join but an inner one as an input
     JoinGraph(RelNode root, boolean movesOuterJoins) {
         this.movesOuterJoins = movesOuterJoins;
-        this.columns = add(root, new BitSet());
+        this.columns =
+                Nodes.logical(root) instanceof MultiJoin join
+                        ? addInner(join.getInputs(), Exprs.and(join.conjuncts()), new BitSet())
+                        : add(root, new BitSet());
     }
 
     List<Input> inputs() {
@@ -86,7 +90,7 @@ final class JoinGraph {
 
     private boolean isJoinTree(RelNode logical) {
         return switch (logical) {
-            case MultiJoin _ -> true;
+            case MultiJoin join -> !join.isClosed();
             case LogicalJoin _ -> movesOuterJoins;
             case LogicalFilter filter -> isJoinTree(Nodes.logical(filter.getInput()));
             case LogicalProject project ->

@@ -53,14 +53,17 @@ public final class JoinPlanner {
         JoinGraph graph = new JoinGraph(block, rules.contains(PlannerRule.MOVE_OUTER_JOINS));
         int count = graph.inputs().size();
         if (count == 1) {
-            return List.of(block.written());
+            return List.of(
+                    block.written() instanceof MultiJoin closed
+                            ? Nodes.filter(closed.getInput(0), closed.conjuncts())
+                            : block.written());
         }
         JoinPlanner planner = new JoinPlanner(block, graph);
         return count == 2
                         || count > REORDERED_INPUTS_MAX
                         || !rules.contains(PlannerRule.REORDER_JOINS)
                 ? List.of(planner.asWritten())
-                : planner.reordered(costs, mayStopEarly);
+                : planner.reordered(rules, costs, mayStopEarly);
     }
 
     /// About the cost of all rows of a join in its cheapest order; infinite for a node that has no order to choose.
@@ -70,7 +73,8 @@ public final class JoinPlanner {
         if (inputs.size() == 1 || inputs.size() > REORDERED_INPUTS_MAX) {
             return Cost.INFINITE;
         }
-        JoinEstimator estimator = new JoinEstimator(graph, MultiJoin.of(inputs, List.of()), costs);
+        JoinEstimator estimator =
+                new JoinEstimator(graph, MultiJoin.of(inputs, List.of()), costs, rules);
         return Cost.ofCpu(new JoinOrder(estimator).cheapest().cost());
     }
 
@@ -83,8 +87,9 @@ public final class JoinPlanner {
         return finish(whole, open);
     }
 
-    private List<RelNode> reordered(InputCosts costs, boolean mayStopEarly) {
-        JoinOrder order = new JoinOrder(new JoinEstimator(graph, row, costs));
+    private List<RelNode> reordered(
+            Set<PlannerRule> rules, InputCosts costs, boolean mayStopEarly) {
+        JoinOrder order = new JoinOrder(new JoinEstimator(graph, row, costs, rules));
         List<JoinTree> trees = new ArrayList<>(List.of(order.cheapest()));
         int first = sortedInput();
         if (first >= 0 || mayStopEarly) {

@@ -143,6 +143,9 @@ public final class KeyPushdown {
     }
 
     private @Nullable Expr belowJoin(RelNode logical, int input, Expr conjunct) {
+        if (logical instanceof MultiJoin join && join.isClosed()) {
+            return null;
+        }
         int first =
                 logical instanceof MultiJoin join
                         ? join.firstSlot(input)

@@ -138,7 +138,7 @@ final class LateralGuards {
         }
         return left == null || right == null
                 ? null
-                : new Rel.Join(join.kind(), left, right, join.condition());
+                : new Rel.Join(join.kind(), left, right, join.condition(), join.isExplicit());
     }
 
     private static @Nullable Rel tryPlaceAt(Rel.Lateral lateral, Expr conjunct) {
@@ -193,7 +193,7 @@ final class LateralGuards {
                 join = guarded;
             }
         }
-        return new Rel.Join(kind, join.left(), join.right(), Exprs.and(shared));
+        return new Rel.Join(kind, join.left(), join.right(), Exprs.and(shared), join.isExplicit());
     }
 
     private static Rel.Lateral withOnPlaced(Rel.Lateral written) {

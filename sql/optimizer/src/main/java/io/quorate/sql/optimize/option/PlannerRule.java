@@ -1,6 +1,7 @@
 package io.quorate.sql.optimize.option;
 
 /// The optimizations. No answer depends on any of them but [#VECTOR_SEARCH], which tests check by switching each off.
+/// A method of scanning or joining that is switched off is still used where a plan has no other.
 public enum PlannerRule {
     /// Two filters over each other are one.
     MERGE_FILTERS,
@@ -42,6 +43,8 @@ public enum PlannerRule {
     REORDER_JOINS,
     /// Equal rows find each other by a hash table.
     HASH_JOIN,
+    /// A join compares all pairs of rows, or looks up the matches of each outer row.
+    NESTED_LOOP,
     /// Under a LIMIT, a hash join or nested loop with a small inner side keeps the order of its outer side.
     ORDERED_JOIN,
     /// A join whose rows are wanted in the order of its keys merges two ordered inputs.
@@ -54,6 +57,10 @@ public enum PlannerRule {
     CONSTRAINT_EXCLUSION,
     /// Tables are read by an index.
     INDEX_ACCESS,
+    /// An ordered index gives its order, and is searched also without [#BITMAP_SCAN].
+    INDEX_SCAN,
+    /// Rows are not fetched if their index entries have all columns that are read.
+    INDEX_ONLY_SCAN,
     /// An index is searched by a later column for each value of the earlier ones.
     SKIP_SCAN,
     /// Rows are read by their `ctid`.
@@ -78,8 +85,9 @@ public enum PlannerRule {
     BATCH_LOCKS,
     /// Filters, groups and limits are computed by the regions that hold the rows.
     REGION_WORK,
-    /// Tables are read by inverted indexes.
-    TERM_SEARCH,
+    /// Tables are read as by PostgreSQL's bitmap scans: by inverted indexes, by unions of indexes,
+    /// and by an ordered index whose order is not needed.
+    BITMAP_SCAN,
     /// A table is scanned where that is cheaper than an index.
     TABLE_SCAN,
     /// ORDER BY a distance with a LIMIT uses a vector index, whose answer is approximate.

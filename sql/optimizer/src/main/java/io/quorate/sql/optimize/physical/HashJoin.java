@@ -27,7 +27,9 @@ import org.jspecify.annotations.Nullable;
 /// a nested loop. Neither keeps the order of its input, because both may spill.
 ///
 /// @param keys equalities whose first operand reads the outer side and whose second reads the inner one
-record HashJoin(JoinSides sides, List<Key> keys, List<Expr> residual) implements PhysicalOperator {
+/// @param isDisabled whether it is only for want of another method
+record HashJoin(JoinSides sides, List<Key> keys, List<Expr> residual, boolean isDisabled)
+        implements PhysicalOperator {
     /// Of two plans that cost the same, the one in the query's order wins.
     private static final double SWAP_PENALTY = 1.001;
 
@@ -46,7 +48,11 @@ record HashJoin(JoinSides sides, List<Key> keys, List<Expr> residual) implements
                 keys.add(key);
             }
         }
-        return new HashJoin(sides, keys, residual);
+        return new HashJoin(sides, keys, residual, false);
+    }
+
+    HashJoin disabledIf(boolean disabled) {
+        return new HashJoin(sides, keys, residual, disabled);
     }
 
     /// Null unless the conjunct is an equality between the sides.
@@ -89,7 +95,7 @@ record HashJoin(JoinSides sides, List<Key> keys, List<Expr> residual) implements
                 keys.isEmpty()
                         ? CostModel.nestedLoop(outerRows, innerRows)
                         : CostModel.hashJoin(outerRows, innerRows);
-        return sides.isSwapped() ? cost.multiplyBy(SWAP_PENALTY) : cost;
+        return (sides.isSwapped() ? cost.multiplyBy(SWAP_PENALTY) : cost).disabledIf(isDisabled);
     }
 
     @Override

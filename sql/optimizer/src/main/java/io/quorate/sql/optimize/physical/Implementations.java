@@ -50,7 +50,7 @@ public final class Implementations {
     public Implementations(Set<PlannerRule> rules, RegionPushdown pushdown, RelNode query) {
         this.rules = rules;
         this.pushdown = pushdown;
-        this.mayNeedOrder = mayNeedOrder(query);
+        this.mayNeedOrder = mayNeedOrder(query) || !uses(PlannerRule.HASH_JOIN);
         this.mayMerge = mayNeedOrder && rules.contains(PlannerRule.MERGE_JOIN);
         this.mayKeepJoinOrder =
                 mayNeedOrder
@@ -160,14 +160,14 @@ public final class Implementations {
                     continue;
                 }
                 if (mayNeedOrder || path.isConstrained()) {
-                    operators.add(new IndexScan(scan, path));
+                    operators.add(new IndexScan(scan, path, rules));
                 }
                 AccessPath skipping =
                         uses(PlannerRule.SKIP_SCAN) ? IndexScan.skipping(scan, path, 0) : null;
                 if (skipping != null) {
-                    operators.add(new IndexScan(scan, skipping));
+                    operators.add(new IndexScan(scan, skipping, rules));
                 }
-                byKey |= path.isPoint();
+                byKey |= isByKey(path);
             }
         }
         // A table may have grown since ANALYZE, but a lookup by key stays cheap.
@@ -175,6 +175,10 @@ public final class Implementations {
             operators.add(seqScan(scan));
         }
         return operators;
+    }
+
+    private boolean isByKey(AccessPath path) {
+        return path.isPoint() && !path.isDisabledBy(rules, false);
     }
 
     private SeqScan seqScan(LogicalScan scan) {
@@ -188,7 +192,7 @@ public final class Implementations {
     private @Nullable SeqScan pushedScan(RelNode input) {
         if (!(Nodes.logical(input) instanceof LogicalScan scan)
                 || (uses(PlannerRule.INDEX_ACCESS)
-                        && scan.read().paths().stream().anyMatch(AccessPath::isPoint))) {
+                        && scan.read().paths().stream().anyMatch(this::isByKey))) {
             return null;
         }
         SeqScan seqScan = seqScan(scan);
@@ -271,22 +275,41 @@ public final class Implementations {
             orientations.add(written.swapped());
         }
         for (JoinSides sides : orientations) {
-            HashJoin hashed = HashJoin.of(sides, uses(PlannerRule.HASH_JOIN));
-            operators.add(hashed);
-            OrderedJoin ordered = mayKeepJoinOrder ? OrderedJoin.of(hashed) : null;
-            if (ordered != null) {
-                operators.add(ordered);
+            for (HashJoin each : hashJoins(sides)) {
+                operators.add(each);
+                OrderedJoin ordered = mayKeepJoinOrder ? OrderedJoin.of(each) : null;
+                if (ordered != null) {
+                    operators.add(ordered);
+                }
             }
             operators.addAll(LookupJoin.all(sides, lookups));
             MergeJoin merge = mayMerge ? MergeJoin.of(sides) : null;
             if (merge != null) {
                 operators.add(merge);
+                if (!uses(PlannerRule.HASH_JOIN)) {
+                    operators.add(SortMergeJoin.of(merge.join()));
+                }
             }
         }
         if (uses(PlannerRule.COMMUTE_SEMI_JOINS)) {
             operators.addAll(SemiJoinLookup.all(written, lookups));
         }
         return operators;
+    }
+
+    /// Returns a hash join, or a nested loop if there is nothing to hash. A disabled hash join competes
+    /// with a nested loop, except in a full join, for which PostgreSQL has none.
+    private List<HashJoin> hashJoins(JoinSides sides) {
+        HashJoin hashed = HashJoin.of(sides, true);
+        boolean isLoopDisabled = !uses(PlannerRule.NESTED_LOOP);
+        if (hashed.keys().isEmpty()) {
+            return List.of(hashed.disabledIf(isLoopDisabled));
+        }
+        return uses(PlannerRule.HASH_JOIN) || sides.kind() == Rel.JoinKind.FULL
+                ? List.of(hashed)
+                : List.of(
+                        hashed.disabledIf(true),
+                        HashJoin.of(sides, false).disabledIf(isLoopDisabled));
     }
 
     private boolean usesIndexOrder() {

@@ -16,13 +16,15 @@ import org.apache.calcite.rel.RelNode;
 import org.jspecify.annotations.Nullable;
 
 /// Looks up the matches of each outer row in an index, a subtree or a system view.
-record LookupJoin(JoinSides sides, Lookup lookup) implements PhysicalOperator {
+///
+/// @param penalty see [Lookups#penalty]
+record LookupJoin(JoinSides sides, Lookup lookup, Cost penalty) implements PhysicalOperator {
     static List<LookupJoin> all(JoinSides sides, Lookups lookups) {
         if (sides.kind() == JoinKind.RIGHT || sides.kind() == JoinKind.FULL) {
             return List.of();
         }
         return lookups.into(sides.inner(), sides.outerWidth(), sides.conjuncts()).stream()
-                .map(lookup -> new LookupJoin(sides, lookup))
+                .map(lookup -> new LookupJoin(sides, lookup, lookups.penalty(lookup)))
                 .toList();
     }
 
@@ -50,7 +52,7 @@ record LookupJoin(JoinSides sides, Lookup lookup) implements PhysicalOperator {
 
     @Override
     public Cost cost(Requirement required) {
-        return lookup.cost(sides.outer(), sides.outerRows(required));
+        return lookup.cost(sides.outer(), sides.outerRows(required)).plus(penalty);
     }
 
     @Override

@@ -96,7 +96,18 @@ final class Lookups implements InputCosts {
     public @Nullable DoubleFunction<Cost> ofLookups(
             RelNode input, int outerWidth, List<Expr> conjuncts) {
         List<? extends Lookup> all = into(input, outerWidth, conjuncts);
-        return all.isEmpty() ? null : outerRows -> cheapest(all, each -> each.estimate(outerRows));
+        return all.isEmpty()
+                ? null
+                : outerRows -> cheapest(all, each -> each.estimate(outerRows).plus(penalty(each)));
+    }
+
+    /// Returns the disabled methods of a join by a lookup, as a cost without work.
+    Cost penalty(Lookup lookup) {
+        return Cost.ZERO
+                .disabledIf(!rules.contains(PlannerRule.NESTED_LOOP))
+                .disabledIf(
+                        lookup instanceof IndexLookup index
+                                && index.path().isDisabledBy(rules, false));
     }
 
     private static <T> Cost cheapest(List<T> candidates, Function<T, Cost> costOf) {

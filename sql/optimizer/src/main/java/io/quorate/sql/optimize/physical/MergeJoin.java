@@ -114,12 +114,16 @@ record MergeJoin(HashJoin join) implements PhysicalOperator {
 
     @Override
     public PlanOutput build(Requirement required, List<PlanOutput> inputs, PlanBuilder builder) {
-        PlanOutput hashed = join.build(required, inputs, builder);
+        return merged(join.build(required, inputs, builder), keyOrder(required));
+    }
+
+    /// Turns a hash join whose inputs have an order into a merge join.
+    ///
+    /// @param order by the positions of the join's keys
+    static PlanOutput merged(PlanOutput hashed, List<SortKey> order) {
         return new PlanOutput(
                 new PlanNode.MergeJoin(
-                        (PlanNode.HashJoin) hashed.node(),
-                        keyOrder(required),
-                        hashed.node().rows()),
+                        (PlanNode.HashJoin) hashed.node(), order, hashed.node().rows()),
                 hashed.columns());
     }
 }

@@ -23,7 +23,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param keys over the subquery's row
 /// @param lookup over the keys followed by the outer side's row
-record SemiJoinLookup(JoinSides sides, List<Expr> keys, Lookup lookup) implements PhysicalOperator {
+/// @param penalty see [Lookups#penalty]
+record SemiJoinLookup(JoinSides sides, List<Expr> keys, Lookup lookup, Cost penalty)
+        implements PhysicalOperator {
     /// Every conjunct must be an equality within one type family. The keys are made distinct in its
     /// wider type, so no outer row matches two of them.
     static List<SemiJoinLookup> all(JoinSides sides, Lookups lookups) {
@@ -44,7 +46,7 @@ record SemiJoinLookup(JoinSides sides, List<Expr> keys, Lookup lookup) implement
             keys.add(Exprs.shift(key.inner(), -sides.outerWidth()));
         }
         return lookups.into(sides.outer(), keyCount, equalities).stream()
-                .map(lookup -> new SemiJoinLookup(sides, keys, lookup))
+                .map(lookup -> new SemiJoinLookup(sides, keys, lookup, lookups.penalty(lookup)))
                 .toList();
     }
 
@@ -70,7 +72,9 @@ record SemiJoinLookup(JoinSides sides, List<Expr> keys, Lookup lookup) implement
 
     @Override
     public Cost cost(Requirement required) {
-        return CostModel.hashing(keyRows(required)).plus(lookup.cost(keyRows(required)));
+        return CostModel.hashing(keyRows(required))
+                .plus(lookup.cost(keyRows(required)))
+                .plus(penalty);
     }
 
     private double keyRows(Requirement required) {

@@ -97,8 +97,21 @@ public final class AccessPath {
     public boolean isAllowedBy(Set<PlannerRule> rules) {
         return (rules.contains(PlannerRule.ROW_KEY_ACCESS)
                         || spans.stream().noneMatch(Span::byRowKey))
-                && (rules.contains(PlannerRule.TERM_SEARCH) || search == null)
+                && (rules.contains(PlannerRule.BITMAP_SCAN) || search == null)
                 && (rules.contains(PlannerRule.SKIP_SCAN) || skipTo == null);
+    }
+
+    /// Returns whether the path may be used only for want of another.
+    ///
+    /// @param isOrdered whether its order is needed
+    public boolean isDisabledBy(Set<PlannerRule> rules, boolean isOrdered) {
+        boolean hasBitmaps = rules.contains(PlannerRule.BITMAP_SCAN);
+        if (isUnion()) {
+            return !hasBitmaps;
+        }
+        return !rules.contains(PlannerRule.INDEX_SCAN)
+                && (isOrdered || !hasBitmaps)
+                && spans.stream().noneMatch(Span::byRowKey);
     }
 
     /// The conjuncts that narrow the scan.

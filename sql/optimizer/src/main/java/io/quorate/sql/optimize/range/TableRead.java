@@ -38,12 +38,16 @@ public final class TableRead {
 
     private final List<Expr> conjuncts;
     private final BitSet columns;
+
+    /// Whether rows are fetched even if their index entries have all columns that are read.
+    private final boolean fetchesRows;
+
     private @Nullable List<AccessPath> paths;
     private @Nullable TermMatcher terms;
 
     /// All rows and columns.
     public TableRead(Rel.Scan scan) {
-        this(scan, List.of(), List.of(), new BitSet());
+        this(scan, List.of(), List.of(), new BitSet(), false);
         columns.set(0, scan.types().size());
         TableDescriptor table = table();
         MaterializedQuery view = table == null ? null : table.query();
@@ -60,10 +64,16 @@ public final class TableRead {
     /// All columns of the rows that the policies show.
     public static TableRead of(Rel.SecuredScan secured) {
         TableRead read = new TableRead(secured.scan()).and(Exprs.conjuncts(secured.condition()));
-        return new TableRead(read.scan, read.conjuncts, read.conjuncts, read.columns);
+        return new TableRead(read.scan, read.conjuncts, read.conjuncts, read.columns, false);
     }
 
-    private TableRead(Rel.Scan scan, List<Expr> policy, List<Expr> conjuncts, BitSet columns) {
+    private TableRead(
+            Rel.Scan scan,
+            List<Expr> policy,
+            List<Expr> conjuncts,
+            BitSet columns,
+            boolean fetchesRows) {
+        this.fetchesRows = fetchesRows;
         this.policy = policy;
         this.scan = scan;
         this.conjuncts = conjuncts;
@@ -74,11 +84,16 @@ public final class TableRead {
     public TableRead and(List<Expr> more) {
         List<Expr> all = new ArrayList<>(conjuncts);
         more.forEach(conjunct -> all.add(typed(conjunct, 0)));
-        return new TableRead(scan, policy, all, columns);
+        return new TableRead(scan, policy, all, columns, fetchesRows);
     }
 
     public TableRead withColumns(BitSet wanted) {
-        return new TableRead(scan, policy, conjuncts, wanted);
+        return new TableRead(scan, policy, conjuncts, wanted, fetchesRows);
+    }
+
+    /// Returns the same read without index-only scans.
+    public TableRead fetchingRows() {
+        return new TableRead(scan, policy, conjuncts, columns, true);
     }
 
     public Rel.Scan scan() {
@@ -285,7 +300,7 @@ public final class TableRead {
 
     /// The decoder for the wanted columns and those that the filter reads.
     public TableRows rows(List<Expr> filter) {
-        return new TableRows(requireTable(), Slots.union(columns, Slots.of(filter)));
+        return new TableRows(requireTable(), Slots.union(columns, Slots.of(filter)), fetchesRows);
     }
 
     /// @param path one of [#paths], in either direction

@@ -6,6 +6,7 @@ import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.Rel.JoinKind;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.optimize.cost.CostModel;
+import io.quorate.sql.optimize.option.PlanSettings;
 import io.quorate.sql.optimize.range.TableRead;
 import io.quorate.sql.optimize.statistics.Statistics;
 import java.util.ArrayList;
@@ -24,8 +25,16 @@ public final class ToCalcite {
 
     private final RelOptCluster cluster;
     private final Statistics statistics;
+    private final Options options;
+
+    /// What the session's settings decide in the translation. It is the context of the cluster's
+    /// planner, because rules that all sessions share translate subqueries.
+    ///
+    /// @param joinCollapseLimit as in [PlanSettings]
+    public record Options(boolean hasIndexOnlyScans, int joinCollapseLimit) {}
 
     public ToCalcite(RelOptCluster cluster, Statistics statistics) {
+        this.options = cluster.getPlanner().getContext().unwrapOrThrow(Options.class);
         this.cluster = cluster;
         this.statistics = statistics;
     }
@@ -54,8 +63,8 @@ public final class ToCalcite {
             case Rel.Join join ->
                     Nodes.join(
                             join.kind(),
-                            convert(join.left()),
-                            convert(join.right()),
+                            side(join, join.left()),
+                            side(join, join.right()),
                             join.condition());
             case Rel.Sort sort ->
                     Nodes.sort(convert(sort.input()), new SortSpec(sort.keys(), null, null));
@@ -75,7 +84,7 @@ public final class ToCalcite {
                         scan.relation(),
                         RexTranslator.of(cluster).types().rowOf(scan.types()),
                         table == null ? SYSTEM_VIEW_ROWS : statistics.rows(table)),
-                read,
+                options.hasIndexOnlyScans() ? read : read.fetchingRows(),
                 table == null ? 0 : CostModel.fetchRows(table, statistics),
                 statistics.highestValues());
     }
@@ -105,18 +114,50 @@ public final class ToCalcite {
         return Nodes.filter(MultiJoin.of(inputs, conjuncts), volatiles);
     }
 
-    /// Returns the slot after the relation's last column.
-    private int flatten(Rel rel, int firstSlot, List<RelNode> inputs, List<Expr> conjuncts) {
-        if (!(rel instanceof Rel.Join join) || join.kind() != JoinKind.INNER) {
-            inputs.add(convert(rel));
-            return firstSlot + Nodes.width(inputs.getLast());
+    /// Adds the inputs and conjuncts of an inner join, and returns the slot after its last column.
+    private int flatten(Rel.Join join, int firstSlot, List<RelNode> inputs, List<Expr> conjuncts) {
+        int end = firstSlot;
+        for (Rel side : join.inputs()) {
+            if (side instanceof Rel.Join nested
+                    && nested.kind() == JoinKind.INNER
+                    && !closes(join, side)) {
+                end = flatten(nested, end, inputs, conjuncts);
+            } else {
+                inputs.add(side(join, side));
+                end += Nodes.width(inputs.getLast());
+            }
         }
-        int middle = flatten(join.left(), firstSlot, inputs, conjuncts);
-        int end = flatten(join.right(), middle, inputs, conjuncts);
         for (Expr conjunct : Exprs.conjuncts(join.condition())) {
             conjuncts.add(Exprs.shift(conjunct, firstSlot));
         }
         return end;
+    }
+
+    private RelNode side(Rel.Join join, Rel side) {
+        return closes(join, side) ? MultiJoin.closed(convert(side)) : convert(side);
+    }
+
+    /// Returns whether `join_collapse_limit` keeps the joins within one side of a join together.
+    private boolean closes(Rel.Join join, Rel side) {
+        return options.joinCollapseLimit() < PlanSettings.NO_COLLAPSE_LIMIT
+                && exceedsLimit(join, members(join.left()) + members(join.right()))
+                && members(side) > 1;
+    }
+
+    /// Counts the relations that could be ordered together, as PostgreSQL does.
+    private int members(Rel rel) {
+        return switch (rel) {
+            case Rel.Join join -> {
+                int both = members(join.left()) + members(join.right());
+                yield exceedsLimit(join, both) ? 2 : both;
+            }
+            case Rel.Project _, Rel.Filter _ -> members(rel.inputs().getFirst());
+            default -> 1;
+        };
+    }
+
+    private boolean exceedsLimit(Rel.Join join, int members) {
+        return join.isExplicit() && members > options.joinCollapseLimit();
     }
 
     /// Joins a limit with the sort below it, if only projections without volatile functions lie between.

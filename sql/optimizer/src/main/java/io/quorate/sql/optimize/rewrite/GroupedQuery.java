@@ -186,7 +186,7 @@ public record GroupedQuery(
                     && join.kind() == JoinKind.INNER
                     && needsArguments(join.condition())) {
                 conjuncts.addAll(0, Exprs.conjuncts(join.condition()));
-                input = new Rel.Join(JoinKind.INNER, join.left(), join.right(), Expr.Constant.TRUE);
+                input = join.mapExpressions(_ -> Expr.Constant.TRUE);
             }
             // A conjunct that waits for its match may guard those that can fail, and any conjunct
             // may guard a routine.

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.apache.calcite.rel.RelNode;
 
-/// Merges nested inner joins into one, and pushes each conjunct that reads a single input down to it.
+/// Merges nested inner joins that are not closed into one, and pushes each conjunct that reads a single input down to it.
 final class MultiJoinRule extends NodeRule<MultiJoin> {
     MultiJoinRule() {
         super(MultiJoin.class);
@@ -20,7 +20,8 @@ final class MultiJoinRule extends NodeRule<MultiJoin> {
     @Override
     protected List<RelNode> apply(MultiJoin join) {
         if (join.getInputs().stream()
-                .anyMatch(input -> Nodes.logical(input) instanceof MultiJoin)) {
+                .anyMatch(input ->
+                        Nodes.logical(input) instanceof MultiJoin nested && !nested.isClosed())) {
             return List.of(merged(join));
         }
         List<Expr> shared = new ArrayList<>();
@@ -52,7 +53,7 @@ final class MultiJoinRule extends NodeRule<MultiJoin> {
         List<RelNode> inputs = new ArrayList<>();
         List<Expr> conjuncts = new ArrayList<>();
         for (int i = 0; i < join.getInputs().size(); i++) {
-            if (Nodes.logical(join.getInput(i)) instanceof MultiJoin nested) {
+            if (Nodes.logical(join.getInput(i)) instanceof MultiJoin nested && !nested.isClosed()) {
                 inputs.addAll(nested.getInputs());
                 for (Expr conjunct : nested.conjuncts()) {
                     conjuncts.add(Exprs.shift(conjunct, join.firstSlot(i)));

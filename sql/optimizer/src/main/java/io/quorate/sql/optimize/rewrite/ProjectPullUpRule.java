@@ -103,7 +103,7 @@ final class ProjectPullUpRule extends NodeRule<RelNode> {
 
     private static RelNode joined(RelNode node, List<RelNode> inputs, List<Expr> columns) {
         if (node instanceof MultiJoin join) {
-            return MultiJoin.of(
+            return join.over(
                     inputs,
                     Exprs.conjuncts(Exprs.replaceColumns(Exprs.and(join.conjuncts()), columns)));
         }

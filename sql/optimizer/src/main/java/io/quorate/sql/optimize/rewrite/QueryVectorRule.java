@@ -43,7 +43,7 @@ final class QueryVectorRule extends NodeRule<MultiJoin> {
         RelNode joined =
                 inputs.size() == 1
                         ? Nodes.filter(inputs.getFirst(), conjuncts)
-                        : MultiJoin.of(inputs, conjuncts);
+                        : join.over(inputs, conjuncts);
         return List.of(Nodes.project(joined, columns));
     }
 

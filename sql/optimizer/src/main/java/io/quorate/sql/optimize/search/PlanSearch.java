@@ -15,6 +15,7 @@ import io.quorate.sql.optimize.rel.ToCalcite;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import org.apache.calcite.plan.Contexts;
 import org.apache.calcite.plan.ConventionTraitDef;
 import org.apache.calcite.plan.RelOptCluster;
 import org.apache.calcite.plan.RelOptCost;
@@ -24,7 +25,7 @@ import org.apache.calcite.rel.core.Sort;
 
 /// Finds the cheapest physical plan of one query.
 public final class PlanSearch {
-    private final VolcanoPlanner planner = new ExhaustivePlanner();
+    private final VolcanoPlanner planner;
     private final RelOptCluster cluster;
     private final Set<PlannerRule> rules;
 
@@ -38,18 +39,30 @@ public final class PlanSearch {
             Function<RelOptCluster, RelNode> logical,
             boolean firstRowOnly,
             Set<PlannerRule> rules,
+            int joinCollapseLimit,
             StatementScope scope,
             PlanBuilder builder) {
-        Chosen chosen = new PlanSearch(rules, scope, false).search(logical, firstRowOnly, builder);
+        ToCalcite.Options options =
+                new ToCalcite.Options(
+                        rules.contains(PlannerRule.INDEX_ONLY_SCAN), joinCollapseLimit);
+        Chosen chosen =
+                new PlanSearch(rules, options, scope, false).search(logical, firstRowOnly, builder);
         // Stages double the candidates, and cannot beat a plan that costs less than starting them.
         if (builder.distribution().isByCost() && CostModel.STAGES_START.isLt(chosen.cost())) {
-            chosen = new PlanSearch(rules, scope, true).search(logical, firstRowOnly, builder);
+            chosen =
+                    new PlanSearch(rules, options, scope, true)
+                            .search(logical, firstRowOnly, builder);
         }
         return new CostedPlan(
                 builder.inOrder(PhysicalRel.build(chosen.tree(), builder)), chosen.cost());
     }
 
-    private PlanSearch(Set<PlannerRule> rules, StatementScope scope, boolean withStages) {
+    private PlanSearch(
+            Set<PlannerRule> rules,
+            ToCalcite.Options options,
+            StatementScope scope,
+            boolean withStages) {
+        this.planner = new ExhaustivePlanner(options);
         this.rules = rules;
         this.withStages = withStages;
         planner.setTopDownOpt(true);
@@ -86,14 +99,15 @@ public final class PlanSearch {
         planner.setRoot(root);
         RelNode chosen = planner.findBestExp();
         RelOptCost cost = planner.getCost(chosen, cluster.getMetadataQuery());
-        return new Chosen(chosen, (Cost) Check.present(cost, "a chosen plan has a cost"));
+        return new Chosen(
+                chosen, ((Cost) Check.present(cost, "a chosen plan has a cost")).withoutDisabled());
     }
 
     /// Branch-and-bound would save nothing here: each group has a handful of candidates, and their inputs are
     /// needed by the others anyway.
     private static final class ExhaustivePlanner extends VolcanoPlanner {
-        ExhaustivePlanner() {
-            super(Cost.FACTORY, null);
+        ExhaustivePlanner(ToCalcite.Options options) {
+            super(Cost.FACTORY, Contexts.of(options));
         }
 
         @Override

@@ -9,6 +9,7 @@ import io.quorate.sql.optimize.cost.CostModel;
 import io.quorate.sql.optimize.distribute.Distribution;
 import io.quorate.sql.optimize.metadata.Metadata;
 import io.quorate.sql.optimize.metadata.Selectivities;
+import io.quorate.sql.optimize.option.PlannerRule;
 import io.quorate.sql.optimize.physical.operator.PhysicalOperator;
 import io.quorate.sql.optimize.physical.operator.PlanBuilder;
 import io.quorate.sql.optimize.physical.operator.PlanOutput;
@@ -23,11 +24,13 @@ import io.quorate.sql.optimize.statistics.AnalyzedColumn;
 import io.quorate.sql.plan.PlanNode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.apache.calcite.rel.RelNode;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the ranges of an access path, in the direction that gives the required order.
-public record IndexScan(LogicalScan scan, AccessPath path) implements PhysicalOperator {
+public record IndexScan(LogicalScan scan, AccessPath path, Set<PlannerRule> rules)
+        implements PhysicalOperator {
     /// The fraction of an ordered scan that its filter is assumed to reject before any row passes. Filters often correlate
     /// with the order, as finished jobs do with their ids, and statistics do not show that.
     private static final double REJECTED_FIRST = 0.01;
@@ -134,7 +137,9 @@ public record IndexScan(LogicalScan scan, AccessPath path) implements PhysicalOp
         if (required.isOrdered() && !path.rest().isEmpty()) {
             fraction += (1 - fraction) * REJECTED_FIRST;
         }
-        Cost cost = cost(scan, path, 0, scan.read().isCoveredBy(path, path.rest()), fraction);
+        Cost cost =
+                cost(scan, path, 0, scan.read().isCoveredBy(path, path.rest()), fraction)
+                        .disabledIf(path.isDisabledBy(rules, required.isOrdered()));
         return path.seeksPerGroup() == 0
                 ? cost
                 : cost.plus(CostModel.skips(path, Math.max(1, groups(scan, path, 0) * fraction)));

@@ -76,7 +76,7 @@ public record SeqScan(LogicalScan scan, int pushed, boolean isDisabled)
     /// What it costs besides reading and sending rows.
     public Cost surcharge(double rowsRead) {
         return CostModel.filter(scan.read(), scan.read().conjuncts(), rowsRead)
-                .plus(isDisabled ? CostModel.DISABLED : Cost.ZERO);
+                .disabledIf(isDisabled);
     }
 
     @Override
