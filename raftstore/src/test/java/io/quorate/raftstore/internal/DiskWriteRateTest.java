@@ -188,9 +188,9 @@ class DiskWriteRateTest {
                 unflushed += MEMTABLE;
             }
             double engineDemand = compactionDemand + (unflushed + uncompacted) / ROUND_SECONDS;
-            double engine = Math.min(Math.min(engineDemand, GREEDY), rates.engine());
-            double snapshots = Math.min(snapshotDemand, rates.snapshots());
-            double bulk = Math.min(bulkDemand, rates.bulk());
+            double engine = Math.min(Math.min(engineDemand, GREEDY), (double) rates.engine());
+            double snapshots = Math.min(snapshotDemand, (double) rates.snapshots());
+            double bulk = Math.min(bulkDemand, (double) rates.bulk());
             double offered = (engine + snapshots + bulk) * ROUND_SECONDS;
             double room = capacity * (ROUND_SECONDS + QUEUE_SECONDS_MAX) - queued;
             double seconds = ROUND_SECONDS * (offered > room ? room / offered : 1);

@@ -106,7 +106,7 @@ class WriteAdmissionTest {
         startLoaders(2, 32, PAGE_VALUE);
 
         long paidPages = 3 * SlowSyncs.BYTES_PER_SECOND / MIB;
-        long pagesAhead = 4 + (isLeaderLimited ? 0 : 16);
+        int pagesAhead = 4 + (isLeaderLimited ? 0 : 16);
         assertThat((long) pagesIn(3))
                 .as("the rate, with the running pages and a follower's window")
                 .isBetween(paidPages, paidPages + pagesAhead);

@@ -143,7 +143,8 @@ class BackgroundWritesTest {
                     long began = world.nowNanos();
                     work.run();
                     // The simulator lets a step take microseconds.
-                    return (world.nowNanos() - began) / 1_000_000 / 1e3;
+                    long millis = (world.nowNanos() - began) / 1_000_000;
+                    return (double) millis / 1_000;
                 });
     }
 
