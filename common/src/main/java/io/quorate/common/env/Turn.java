@@ -26,6 +26,9 @@ final class Turn {
 
     private long unpaidNanos;
 
+    /// Whether a wait has begun and not ended. A wait for a CPU slot has further waits inside.
+    private boolean isWaiting;
+
     /// What work is charged as maintenance.
     enum Pacing {
         NOTHING,
@@ -44,8 +47,9 @@ final class Turn {
 
     /// The thread stops computing until the next [#begin].
     void beginWait() {
-        if (pacing == Pacing.OWN_WORK) {
+        if (pacing == Pacing.OWN_WORK && !isWaiting) {
             unpaidNanos += env.clock().nanos() - pacedNanos;
+            isWaiting = true;
         }
     }
 
@@ -61,6 +65,7 @@ final class Turn {
         isFirst = true;
         if (pacing == Pacing.OWN_WORK) {
             pacedNanos = startNanos;
+            isWaiting = false;
         }
     }
 

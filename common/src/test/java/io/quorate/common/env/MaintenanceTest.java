@@ -23,6 +23,7 @@ final class MaintenanceTest {
     private int slotWaits;
     private final List<Long> chargedMillis = new ArrayList<>();
     private Runnable inPause = () -> {};
+    private Runnable inSlotWait = () -> {};
     private final Clock clock = fake(Clock.class, (_, _) -> nowNanos);
     private final Tasks tasks = fake(Tasks.class, this::callTasks);
     private final Metrics metrics = new Metrics();
@@ -61,6 +62,19 @@ final class MaintenanceTest {
                     return true;
                 });
         assertThat(chargedMillis).containsExactly(3L, 4L);
+    }
+
+    @Test
+    void ownMaintenanceIsChargedOnceIfItParksForASlot() {
+        inSlotWait = () -> Cancellation.sleep(env, 7 * MILLIS);
+        Cancellation.callAsOwnMaintenance(
+                env,
+                () -> {
+                    nowNanos += 2 * MILLIS;
+                    Cancellation.takeCpuSlot(env);
+                    return true;
+                });
+        assertThat(chargedMillis).containsExactly(2L);
     }
 
     @Test
@@ -112,6 +126,7 @@ final class MaintenanceTest {
         if (name.equals("letOthersRun")) {
             slotWaits++;
             nowNanos += slotWaitNanos;
+            inSlotWait.run();
         }
         if (name.equals("parkNanos")) {
             inPause.run();
