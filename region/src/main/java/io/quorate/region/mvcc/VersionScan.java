@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class VersionScan implements AutoCloseable {
     private static final int PAGE_BYTES_MAX = 4 << 20;
 
-    /// Ends a page in a range where little has changed. A record counts with its bytes and a fixed cost.
+    /// Ends a page in a range where little has changed. A record counts with its key, its bytes and a fixed cost.
     private static final int PAGE_COST_MAX = 16 << 20;
 
     private static final int STEP_COST = 256;
@@ -152,6 +152,8 @@ public final class VersionScan implements AutoCloseable {
         readBytes = 0;
         ExportCursor.Visit current = visit == null ? nextKey() : visit;
         while (current != null && !isFull() && addKey(current)) {
+            // If it counted earlier, a long key could fill each page before its first version.
+            count(0, current.key());
             current = nextKey();
         }
         visit = current;
@@ -208,7 +210,7 @@ public final class VersionScan implements AutoCloseable {
                 return false;
             }
             ByteSlice record = history.value();
-            count(STEP_COST, record);
+            count(STEP_COST + key.length(), record);
             if (WriteRecord.isChange(record)) {
                 page.add(key, commit, snapshot.value(key, WriteRecord.decode(record)));
             }
