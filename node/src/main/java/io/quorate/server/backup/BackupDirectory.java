@@ -104,10 +104,7 @@ final class BackupDirectory {
 
     /// Deletes a concurrent full or merged backup, unless it is finished by now.
     void abandon(Folder unfinished) throws IOException {
-        try {
-            storage.write(unfinished, TOMBSTONE, ByteSlice.EMPTY);
-        } catch (NoSuchFileException _) {
-            // A directory was renamed or deleted meanwhile.
+        if (!writeTombstone(unfinished)) {
             return;
         }
         for (Folder folder :
@@ -119,6 +116,17 @@ final class BackupDirectory {
         }
     }
 
+    /// Makes restores avoid a concurrent full or merged backup wherever others can stand in. Returns
+    /// false if its directory was renamed or deleted meanwhile.
+    boolean writeTombstone(Folder folder) throws IOException {
+        try {
+            storage.write(folder, TOMBSTONE, ByteSlice.EMPTY);
+            return true;
+        } catch (NoSuchFileException _) {
+            return false;
+        }
+    }
+
     /// Throws DATA_CORRUPTED unless a concurrent full or merged backup has all its files and will keep them.
     void requireIntact(StoredBackup backup, Runnable meanwhile) throws IOException {
         try {
@@ -127,7 +135,7 @@ final class BackupDirectory {
             backup.requireFiles(meanwhile);
             return;
         }
-        throw StoredBackup.damaged(backup.path(), "was abandoned while it was being finished");
+        throw StoredBackup.damaged(backup.path(), "was abandoned by its schedule");
     }
 
     /// Returns the message of [#requireIntact]; null if it passes.

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 
 /// Replaces the incremental backups of each period by one that has all their versions, so that a
 /// restore reads few backups. The *sources* of a merged backup are deleted by the next run, after it
@@ -44,9 +45,16 @@ final class BackupMerger {
     private final BackupDirectory directory;
     private final MemoryPool memory;
     private final Runnable keepAlive;
+    private final Consumer<Timestamp> damaged;
 
     /// @param keepAlive runs often, and throws to end the work
-    BackupMerger(JobContext context, BackupLocation location, Runnable keepAlive) {
+    /// @param damaged gets the timestamp of a backup that cannot be restored, since a source is damaged
+    BackupMerger(
+            JobContext context,
+            BackupLocation location,
+            Runnable keepAlive,
+            Consumer<Timestamp> damaged) {
+        this.damaged = damaged;
         this.context = context;
         this.location = location;
         this.keepAlive = keepAlive;
@@ -123,16 +131,29 @@ final class BackupMerger {
         if (RestoreMarker.forbidsDeletion(location.storage(), context.clock(), context.output())) {
             return false;
         }
-        directory.requireIntact(merged, keepAlive);
-        PageReader pages = new PageReader(merged.files(), merged.manifest().blocks(), _ -> true);
-        while (pages.next() != null) {
-            keepAlive.run();
-        }
+        readBack(merged);
         for (StoredBackup source : sources.reversed()) {
             location.storage().delete(source.files().folder());
             keepAlive.run();
         }
         return true;
+    }
+
+    /// Throws if the backup is damaged. Restores then read its sources again.
+    private void readBack(StoredBackup merged) throws IOException {
+        directory.requireIntact(merged, keepAlive);
+        try {
+            PageReader pages =
+                    new PageReader(merged.files(), merged.manifest().blocks(), _ -> true);
+            while (pages.next() != null) {
+                keepAlive.run();
+            }
+        } catch (QuorateException failure) {
+            if (failure.code() == ErrorCode.DATA_CORRUPTED) {
+                directory.writeTombstone(merged.files().folder());
+            }
+            throw failure;
+        }
     }
 
     /// Cuts backups into runs of parents and children within one period.
@@ -188,6 +209,11 @@ final class BackupMerger {
         memory.force(bytes);
         try {
             blocks = copyVersions(sources, new Output(files));
+        } catch (QuorateException failure) {
+            if (failure.code() == ErrorCode.DATA_CORRUPTED) {
+                damaged.accept(last.at());
+            }
+            throw failure;
         } finally {
             memory.release(bytes);
         }

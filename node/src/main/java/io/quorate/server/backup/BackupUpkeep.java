@@ -11,6 +11,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The work of a schedule that its turns do not wait for.
@@ -20,8 +21,11 @@ public final class BackupUpkeep {
     private final BackupLocation location;
     private final BackupStorage storage;
     private final BackupDirectory directory;
+    private final Consumer<Timestamp> damaged;
 
-    public BackupUpkeep(JobContext context, BackupLocation location) {
+    /// @param damaged gets the timestamp of a backup as soon as its chain is found to be damaged
+    public BackupUpkeep(JobContext context, BackupLocation location, Consumer<Timestamp> damaged) {
+        this.damaged = damaged;
         this.context = context;
         this.location = location;
         storage = location.storage();
@@ -34,12 +38,19 @@ public final class BackupUpkeep {
     ///
     /// @param newest the newest backup that the schedule has taken
     /// @param fullEvery null if the turns take only full backups
-    public boolean renew(Taken newest, @Nullable Duration fullEvery) throws IOException {
+    /// @param damagedAt a chain that begins before this timestamp is known to be damaged
+    public boolean renew(Taken newest, @Nullable Duration fullEvery, Timestamp damagedAt)
+            throws IOException {
         try (ClusterLink link = ClusterLink.open(context);
                 Closeable lock = storage.lock(Folder.Kind.CONCURRENT_FULL)) {
             LocationContents contents = LocationContents.read(location);
             JobControl.Origin origin = contents.originAt(link.control());
             contents.requireWritable(origin, false);
+            // If the location was emptied, the sequence begins again below this backup's number.
+            if (contents.entries().stream()
+                    .noneMatch(entry -> entry.folder().number() >= newest.number())) {
+                throw StoredBackup.damaged(newest.folder(), "is missing");
+            }
             directory.deleteOvertaken(newest.number(), contents.folders(), context.output());
             abandonOldMerges(contents);
 
@@ -54,11 +65,11 @@ public final class BackupUpkeep {
                     directory.abandon(folder);
                 }
             }
-            if (resumed != null) {
+            if (resumed != null && !resumed.manifest().at().isBefore(damagedAt)) {
                 return true;
             }
-            if (fullEvery == null || !needsFull(contents, newest.at(), fullEvery)) {
-                return false;
+            if (fullEvery == null || !needsFull(contents, newest.at(), fullEvery, damagedAt)) {
+                return resumed != null;
             }
             writer(cluster)
                     .take(
@@ -78,7 +89,7 @@ public final class BackupUpkeep {
         try (ClusterLink link = ClusterLink.open(context);
                 Closeable lock = storage.lock(Folder.Kind.MERGED);
                 TaskRunner runner = new TaskRunner(context, location)) {
-            BackupMerger merger = new BackupMerger(context, location, runner::keepAlive);
+            BackupMerger merger = new BackupMerger(context, location, runner::keepAlive, damaged);
             String next =
                     runner.asJob(
                             link,
@@ -96,14 +107,17 @@ public final class BackupUpkeep {
         return chain.backups().getFirst().manifest().at().millis() / period < now.millis() / period;
     }
 
-    private boolean needsFull(LocationContents contents, Timestamp now, Duration fullEvery)
+    private boolean needsFull(
+            LocationContents contents, Timestamp now, Duration fullEvery, Timestamp damagedAt)
             throws IOException {
         try {
             BackupChains.Chain chain = new BackupChains(contents).newest();
             Verification.sample(chain, context, location);
-            return isFullDue(chain, now, fullEvery);
+            return isFullDue(chain, now, fullEvery)
+                    || chain.backups().getFirst().manifest().at().isBefore(damagedAt);
         } catch (QuorateException failure) {
             BackupWriter.warnIfFinal(failure, "taking a full backup", context);
+            damaged.accept(now);
             return true;
         }
     }

@@ -84,6 +84,28 @@ final class BackupChainsTest {
                                         Progress.time(model.newest.at())));
     }
 
+    @Test
+    void theSourcesStandInForAMergedBackupThatCannotBeReadBack() throws IOException {
+        Model model = new Model(1, new TreeSet<>());
+        model.isDisturbed = false;
+        model.retention = Duration.ofDays(1);
+        model.start();
+        while (LocationContents.read(model.location).folders(Folder.Kind.MERGED).isEmpty()) {
+            model.turn();
+        }
+        model.objects.forEach((key, bytes) -> {
+            if (key.matches(".*-merged-.*/0000001-.*")) {
+                bytes[6] ^= 1;
+            }
+        });
+        for (int turn = 0; turn < 12; turn++) {
+            model.turn();
+        }
+        for (int step = 0; step <= model.newestStep; step++) {
+            model.assertRestores(model.chainTo(step), step);
+        }
+    }
+
     /// The timestamp of the snapshot after a step.
     private static Timestamp timeOf(int step) {
         return Timestamp.of(1_000L * (step + 1), 0);
@@ -159,9 +181,13 @@ final class BackupChainsTest {
                             _ -> {});
         }
 
-        void run() throws IOException {
+        void start() throws IOException {
             states.add(new State(new TreeMap<>(Map.of("a0", "first")), Set.of('a', 'b')));
             newest = Taken.of(write(Folder.Kind.FULL, 1, 0, 0));
+        }
+
+        void run() throws IOException {
+            start();
             while (states.size() <= 60 * STEPS_PER_TURN) {
                 if (isDisturbed && random.nextInt(12) == 0) {
                     restoreSlowly();
@@ -220,7 +246,8 @@ final class BackupChainsTest {
             BackupLocation driver = locationWith(this::disturb);
             try {
                 String next =
-                        new BackupMerger(context, driver, () -> {}).run(newest, mergedFrom, HOUR);
+                        new BackupMerger(context, driver, () -> {}, _ -> {})
+                                .run(newest, mergedFrom, HOUR);
                 mergedFrom = new Taken(0, Timestamp.ZERO, next).number();
                 if (!Retention.apply(
                         driver,

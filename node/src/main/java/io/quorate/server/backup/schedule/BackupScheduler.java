@@ -50,7 +50,7 @@ public final class BackupScheduler implements JobSource, AutoCloseable {
 
     /// @param newest the last good backup of the turns
     /// @param nowMillis the oracle's time
-    private record Seen(ScheduleState state, Taken newest, long nowMillis) {}
+    private record Seen(ScheduleState state, Taken newest, ChainDamage damage, long nowMillis) {}
 
     /// Starts at once.
     public BackupScheduler(
@@ -91,7 +91,9 @@ public final class BackupScheduler implements JobSource, AutoCloseable {
         List<JobSource.Due> due = new ArrayList<>();
         for (Duty duty : Duty.values()) {
             boolean isActive = duty == Duty.TURN || ClusterFeature.BACKUP_ORIGIN.isActive(env);
-            if (isActive && duty.isPartOf(schedule) && isDue(duty, update(duty, Seen::state))) {
+            if (isActive
+                    && duty.isPartOf(schedule)
+                    && isDue(duty, update(duty, ChainDamage.NONE, Seen::state))) {
                 due.add(new JobSource.Due(duty.lockName(schedule), () -> perform(duty)));
             }
         }
@@ -102,6 +104,9 @@ public final class BackupScheduler implements JobSource, AutoCloseable {
     private boolean isDue(Duty duty, Seen seen) {
         long nanos = env.clock().nanos();
         long targetMillis = duty == Duty.TURN ? seen.nowMillis() : seen.newest().at().millis();
+        if (duty == Duty.RENEWAL && seen.damage().needsRepair()) {
+            targetMillis = Long.MAX_VALUE;
+        }
         return nanos - pausedUntilNanos.getOrDefault(duty, nanos) >= 0
                 && seen.state().isDue(seen.nowMillis(), targetMillis, duty.periodMillis(schedule));
     }
@@ -109,13 +114,23 @@ public final class BackupScheduler implements JobSource, AutoCloseable {
     private void perform(Duty duty) {
         long id = env.random().nextLong() | 1;
         Seen claimed =
-                update(duty, seen -> isDue(duty, seen) ? seen.state().busy(id, 0) : seen.state());
+                update(
+                        duty,
+                        ChainDamage.NONE,
+                        seen -> isDue(duty, seen) ? seen.state().busy(id, 0) : seen.state());
         if (claimed.state().runner() != id) {
             return;
         }
         ScheduledRun run =
                 new ScheduledRun(
-                        env, tasks, schedule, duty, id, claimed.newest(), claimed.state().last());
+                        env,
+                        tasks,
+                        schedule,
+                        duty,
+                        id,
+                        claimed.newest(),
+                        claimed.state().last(),
+                        claimed.damage());
         run.start();
         try {
             supervise(duty, run);
@@ -137,8 +152,9 @@ public final class BackupScheduler implements JobSource, AutoCloseable {
                         env.clock().nanos() + 2 * duty.retryMillis(schedule) * NANOS_PER_MILLI);
             }
             try {
-                if (update(duty, seen -> reported(duty, seen, run, outcome)).state().runner()
-                        != run.id()) {
+                Seen updated =
+                        update(duty, run.damage(), seen -> reported(duty, seen, run, outcome));
+                if (updated.state().runner() != run.id()) {
                     return;
                 }
             } catch (QuorateException failure) {
@@ -165,7 +181,7 @@ public final class BackupScheduler implements JobSource, AutoCloseable {
                 });
     }
 
-    private Seen update(Duty duty, Function<Seen, ScheduleState> change) {
+    private Seen update(Duty duty, ChainDamage reported, Function<Seen, ScheduleState> change) {
         return transactions.call(transaction -> {
             long nowMillis = transaction.start().millis();
             ScheduleState created = ScheduleState.created(nowMillis);
@@ -180,15 +196,18 @@ public final class BackupScheduler implements JobSource, AutoCloseable {
                                             .row(Duty.TURN.rowName(schedule))
                                             .read(transaction),
                                     created);
-            ScheduleState state = change.apply(new Seen(before, turns.last(), nowMillis));
+            ChainDamage damage = reported.mergeInto(transaction, schedule);
+            ScheduleState state = change.apply(new Seen(before, turns.last(), damage, nowMillis));
             if (duty == Duty.TURN) {
-                lastGoodNanos = env.clock().nanos() - state.ageMillis(nowMillis) * NANOS_PER_MILLI;
-                lastGood = state.last();
+                ScheduleState good =
+                        damage.needsRepair() ? ScheduleState.created(state.createdMillis()) : state;
+                lastGoodNanos = env.clock().nanos() - good.ageMillis(nowMillis) * NANOS_PER_MILLI;
+                lastGood = good.last();
             }
             if (!state.equals(duty == Duty.TURN ? stored : before)) {
                 row.write(transaction, state);
             }
-            return new Seen(state, turns.last(), nowMillis);
+            return new Seen(state, turns.last(), damage, nowMillis);
         });
     }
 

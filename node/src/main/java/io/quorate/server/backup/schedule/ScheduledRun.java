@@ -41,6 +41,9 @@ final class ScheduledRun {
     private final Promise<Outcome> outcome = new Promise<>();
     private volatile Taken done;
 
+    /// Written only by the run's thread.
+    private volatile ChainDamage damage;
+
     enum Outcome {
         SUCCEEDED,
 
@@ -59,7 +62,8 @@ final class ScheduledRun {
             Duty duty,
             long id,
             Taken newest,
-            Taken done) {
+            Taken done,
+            ChainDamage damage) {
         this.env = env;
         node = tasks.ownNode(cancellation);
         this.schedule = schedule;
@@ -67,6 +71,7 @@ final class ScheduledRun {
         this.id = id;
         this.newest = newest;
         this.done = done;
+        this.damage = damage;
     }
 
     long id() {
@@ -76,6 +81,10 @@ final class ScheduledRun {
     /// The last backup that the duty has taken or seen to. Final once there is an [#outcome].
     Taken done() {
         return done;
+    }
+
+    ChainDamage damage() {
+        return damage;
     }
 
     Promise<Outcome> outcome() {
@@ -112,7 +121,7 @@ final class ScheduledRun {
                         case RENEWAL -> renew(context, location);
                         case MERGE -> {
                             done =
-                                    new BackupUpkeep(context, location)
+                                    upkeep(context, location)
                                             .merge(newest, done, schedule.mergeEvery());
                             yield Outcome.SUCCEEDED;
                         }
@@ -145,15 +154,20 @@ final class ScheduledRun {
     }
 
     private Outcome renew(JobContext context, BackupLocation location) throws IOException {
-        if (new BackupUpkeep(context, location)
-                .renew(newest, schedule.hasIncrementals() ? schedule.fullEvery() : null)) {
+        Duration fullEvery = schedule.hasIncrementals() ? schedule.fullEvery() : null;
+        if (upkeep(context, location).renew(newest, fullEvery, damage.found())) {
             countBackup(true);
         }
+        damage = damage.asRepaired();
         if (!retain(context, location)) {
             return Outcome.DEFERRED;
         }
         done = newest;
         return Outcome.SUCCEEDED;
+    }
+
+    private BackupUpkeep upkeep(JobContext context, BackupLocation location) {
+        return new BackupUpkeep(context, location, at -> damage = damage.foundAt(at));
     }
 
     private boolean retain(JobContext context, BackupLocation location) throws IOException {

@@ -225,8 +225,8 @@ public final class BackupCluster implements Gateways, AutoCloseable {
     void takeConcurrentFull(Path directory, Taken newest) {
         try {
             assertThat(
-                            new BackupUpkeep(context(), location(directory))
-                                    .renew(newest, Duration.ofMillis(1)))
+                            new BackupUpkeep(context(), location(directory), _ -> {})
+                                    .renew(newest, Duration.ofMillis(1), Timestamp.ZERO))
                     .isTrue();
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);

@@ -1,6 +1,7 @@
 package io.quorate.tests.sim.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.VersionRange;
@@ -12,6 +13,7 @@ import io.quorate.server.backup.schedule.BackupSchedule;
 import io.quorate.server.backup.schedule.BackupScheduler;
 import io.quorate.server.backup.storage.Folder;
 import io.quorate.sim.SimMachine;
+import io.quorate.sql.internal.PartialRestore;
 import io.quorate.testing.LongTier;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
@@ -156,6 +158,100 @@ final class ScheduleSimTest {
                     assertThat(target.output)
                             .anyMatch(line -> line.matches(".*concurrent-full.* is intact.*"));
                     assertThat(target.sql(SUM)).containsExactly("100 0");
+                });
+    }
+
+    @Test
+    void damageThatAMergeFindsVoidsTheRecoveryPointUntilAFullBackup() {
+        with(
+                new BackupCluster(1, 0),
+                source -> {
+                    source.sql(FILL);
+                    AtomicBoolean corrupts = new AtomicBoolean(true);
+                    AtomicBoolean refusesFulls = new AtomicBoolean(true);
+                    source.bucket =
+                            _ ->
+                                    new BackupLocation(
+                                            faulty(corrupts, refusesFulls), BackupKeys.NONE);
+                    source.scheduleForGood(node ->
+                            new BackupSchedule(
+                                    UnlockedStorage.NAME,
+                                    () -> source.bucket.apply(node),
+                                    EVERY,
+                                    EVERY.multipliedBy(60),
+                                    EVERY.multipliedBy(3),
+                                    null));
+                    await(source, () -> source.counted(FINISHED) > 0);
+                    for (int turn = 1; turn <= 6; turn++) {
+                        source.sql("UPDATE t SET v = " + turn);
+                        source.sleep(EVERY);
+                    }
+                    assertThat(source.sql("SHOW HEALTH").getLast())
+                            .endsWith("no scheduled backup is known to be complete");
+                    assertThat(source.counted(FAILURES)).isPositive();
+
+                    corrupts.set(false);
+                    refusesFulls.set(false);
+                    await(source, () -> source.sql("SHOW HEALTH").getLast().contains("would lose"));
+                    Timestamp now = source.now();
+                    source.sleep(EVERY.multipliedBy(2));
+                    source.restorePart(
+                            directory,
+                            now,
+                            new PartialRestore.Selection("quorate", "t", "u", null));
+                    assertThat(source.sql("SELECT sum(v) FROM u")).containsExactly("600");
+                });
+    }
+
+    /// Returns a storage that can flip a bit in each incremental backup, and refuse concurrent full ones.
+    private UnlockedStorage faulty(AtomicBoolean corrupts, AtomicBoolean refusesFulls) {
+        return new UnlockedStorage(directory, (_, _) -> {}) {
+            @Override
+            public void write(Folder folder, String file, ByteSlice bytes) throws IOException {
+                if (folder.kind() == Folder.Kind.CONCURRENT_FULL && refusesFulls.get()) {
+                    throw new IOException("the storage is full");
+                }
+                byte[] stored = bytes.toByteArray();
+                if (folder.kind() == Folder.Kind.INCREMENTAL
+                        && file.endsWith(".data")
+                        && !file.startsWith("0000000")
+                        && corrupts.get()) {
+                    stored[6] ^= 1;
+                }
+                super.write(folder, file, ByteSlice.wrap(stored));
+            }
+        };
+    }
+
+    /// The turns have begun again at number 1, while the renewal still has a number from before.
+    @Test
+    void aLateRenewalAddsNothingToALocationThatWasEmptied() {
+        with(
+                new BackupCluster(1, 0),
+                source -> {
+                    source.sql(FILL);
+                    schedulers.add(
+                            source.schedule(
+                                    0,
+                                    new BackupSchedule(
+                                            UnlockedStorage.NAME,
+                                            () -> BackupLocation.of(directory),
+                                            EVERY,
+                                            Duration.ofDays(1),
+                                            null)));
+                    await(source, () -> source.counted(FINISHED) > 2);
+                    Taken gone = new Taken(1, source.now(), "000500-incremental");
+                    Throwable refusal =
+                            catchThrowable(() -> source.takeConcurrentFull(directory, gone));
+                    source.sql("UPDATE t SET v = 1");
+                    source.sleep(EVERY);
+                    stop(source);
+                    source.restorePart(
+                            directory,
+                            null,
+                            new PartialRestore.Selection("quorate", "t", "u", null));
+                    assertThat(source.sql("SELECT sum(v) FROM u")).containsExactly("100");
+                    assertThat(refusal).hasMessageContaining("000500-incremental is missing");
                 });
     }
 
