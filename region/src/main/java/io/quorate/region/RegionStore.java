@@ -12,6 +12,8 @@ import io.quorate.common.internal.Components;
 import io.quorate.common.internal.Deadline;
 import io.quorate.common.internal.Periodic;
 import io.quorate.common.internal.Periodic.Option;
+import io.quorate.common.limit.Permits;
+import io.quorate.common.metrics.Limiter;
 import io.quorate.raftstore.RaftStore;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.MemberChange;
@@ -101,6 +103,9 @@ public final class RegionStore implements LocalRegions, AutoCloseable {
     private static final long REPORT_NANOS = 1_000_000_000L;
     private static final long READ_INDEX_NANOS = 500_000_000L;
 
+    /// Each read for a backup holds a file's pages, and may build a list of changed keys.
+    private static final int BACKUP_READS_MAX = 8;
+
     private final Env env;
     private final RaftStore groups;
     private final VersionEngine engine;
@@ -167,6 +172,7 @@ public final class RegionStore implements LocalRegions, AutoCloseable {
                         ReplicaMetrics.of(env.metrics()),
                         new OverdueNotices(),
                         new ChangedKeysCache(),
+                        new Permits(env, Limiter.BACKUP_READS, BACKUP_READS_MAX),
                         new AtomicLong());
         expiry = new HistoryExpiry(context, replicas.values(), this::shrank);
         env.metrics().gauge("quorate_region_sweep_lag_seconds", expiry::lagSeconds);

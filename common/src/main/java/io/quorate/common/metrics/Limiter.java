@@ -12,6 +12,7 @@ public enum Limiter {
     DISK_WRITES,
     SNAPSHOT_TRANSFERS,
     LARGE_REPLIES,
+    BACKUP_READS,
     STAGE_TASKS,
     VECTOR_WRITES,
     LOGINS;

@@ -29,6 +29,9 @@ record ExportReads(ReplicaContext context, RegionMachine machine, ReadPipeline r
     /// A request begins no further page after this time.
     private static final long WORK_NANOS = 2_000_000_000L;
 
+    /// The longest wait for a permit. With the work, it stays below the timeout of the caller.
+    private static final long QUEUE_NANOS = 4_000_000_000L;
+
     RegionReply page(RegionRequest.Export request, Deadline deadline) {
         VersionQuery query = request.query();
         return reads.export(
@@ -57,6 +60,17 @@ record ExportReads(ReplicaContext context, RegionMachine machine, ReadPipeline r
     /// Reads for a backup, as maintenance of this node. It waits for the pending commits of the whole
     /// region, so that the list of changed keys serves all later queries of the backup.
     RegionReply pages(RegionRequest.ExportPages request, Deadline deadline) {
+        if (!context.backupReads().acquire(false, QUEUE_NANOS)) {
+            return new RegionError.ServerBusy("the store has too many reads for backups");
+        }
+        try {
+            return readPages(request, deadline);
+        } finally {
+            context.backupReads().release();
+        }
+    }
+
+    private RegionReply readPages(RegionRequest.ExportPages request, Deadline deadline) {
         VersionQuery query = request.query();
         List<ChangedKeysCache.Entry> listed = new ArrayList<>(1);
         Function<EngineSnapshot, RegionReply> answer =

@@ -2,6 +2,7 @@ package io.quorate.region.replica;
 
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.limit.Permits;
 import io.quorate.raftstore.RaftStore;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionFaults;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// @param written told how many bytes went into the engine
 /// @param onCollected runs when a region has been collected further; must not block
 /// @param strayDecisions takes the decisions that this replica cannot log; must not block
+/// @param backupReads one for each request of a backup that the store works on
 /// @param readFloor the timestamp up to which every region of the store counts as read
 public record ReplicaContext(
         Env env,
@@ -38,6 +40,7 @@ public record ReplicaContext(
         ReplicaMetrics metrics,
         OverdueNotices overdueNotices,
         ChangedKeysCache changedKeys,
+        Permits backupReads,
         AtomicLong readFloor) {
 
     public VersionEngine engine() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.VersionRange;
+import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.region.SplitConfig;
@@ -12,6 +13,9 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionLocation;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.StorageEngine.Family;
+import io.quorate.server.backup.BackupJob;
+import io.quorate.server.backup.BackupLocation;
+import io.quorate.server.backup.JobContext;
 import io.quorate.sql.internal.PartialRestore;
 import io.quorate.tests.sim.Cluster;
 import java.io.IOException;
@@ -24,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -40,6 +45,10 @@ final class BackupSpreadTest {
 
     @TempDir private Path directory;
     private boolean enginesCut;
+    private long readNanos;
+
+    /// The most reads for backups that one store has run at once.
+    private int readsAtOnceMax;
 
     @Test
     void theFollowersShareAFullBackup() {
@@ -122,13 +131,35 @@ final class BackupSpreadTest {
                 });
     }
 
+    @Test
+    void aStoreRunsEightReadsAtOnceHoweverManyLanesABackupHas() {
+        with(
+                48,
+                cluster -> {
+                    NodeId leader = awaitOneLeader(cluster);
+                    readNanos = 200_000_000L;
+                    Env env = cluster.world.env();
+                    JobContext context =
+                            JobContext.of(
+                                    cluster, env.tasks(), env.clock(), env.random(), 64, _ -> {});
+                    try {
+                        new BackupJob(context, BackupLocation.of(directory), 1).run(false, HOUR);
+                    } catch (IOException failure) {
+                        throw new UncheckedIOException(failure);
+                    }
+                    assertThat(readsAtOnceMax).isEqualTo(8);
+                    assertThat(counted(cluster, leader, BYTES)).isZero();
+                    assertRestored(cluster);
+                });
+    }
+
     private void with(int regions, Consumer<BackupCluster> script) {
         Cluster.Layout layout =
                 new Cluster.Layout(
                         PlacementConfig.STANDARD,
                         1,
                         SplitConfig.STANDARD,
-                        (_, engine) -> cutting(engine));
+                        (env, engine) -> slowed(env, cutting(engine)));
         try (BackupCluster cluster = new BackupCluster(1, 0, VersionRange.SUPPORTED, layout)) {
             cluster.client(() -> {
                 cluster.sql("CREATE TABLE t (k int PRIMARY KEY, v int, pad text)");
@@ -194,6 +225,21 @@ final class BackupSpreadTest {
         }
     }
 
+    /// Makes each read for a backup take `readNanos`, and counts those that overlap.
+    private StorageEngine slowed(Env env, StorageEngine engine) {
+        AtomicInteger running = new AtomicInteger();
+        InvocationHandler handler =
+                (_, method, arguments) -> {
+                    if (readNanos > 0 && method.getName().equals("uncachedSnapshot")) {
+                        readsAtOnceMax = Math.max(readsAtOnceMax, running.incrementAndGet());
+                        env.tasks().sleepNanos(readNanos);
+                        running.decrementAndGet();
+                    }
+                    return method.invoke(engine, arguments);
+                };
+        return proxy(handler);
+    }
+
     /// Lets an engine in memory, which has no files, name every so many keys as cuts.
     private StorageEngine cutting(StorageEngine engine) {
         InvocationHandler handler =
@@ -201,6 +247,10 @@ final class BackupSpreadTest {
                         enginesCut && method.getName().equals("cutKeys")
                                 ? cuts(engine, (ByteSlice) arguments[1], (ByteSlice) arguments[2])
                                 : method.invoke(engine, arguments);
+        return proxy(handler);
+    }
+
+    private static StorageEngine proxy(InvocationHandler handler) {
         return (StorageEngine)
                 Proxy.newProxyInstance(
                         StorageEngine.class.getClassLoader(),
