@@ -50,4 +50,7 @@ CREATE TABLE sale (product int, purchase int, day int, depot int, address int, r
 INSERT INTO sale SELECT 1 + g * 7 % 600, g / 10, 10000 + g % 211, g % 3, g / 10 % 500, g * 13 % 100 FROM generate_series(0, 5999) g;
 CREATE TABLE refund (product int, purchase int, PRIMARY KEY (product, purchase));
 INSERT INTO refund SELECT product, purchase FROM sale WHERE rebate < 5;
+CREATE TABLE reading (session int, kind int, value int);
+INSERT INTO reading SELECT g % 40, g / 40 % 200, g FROM generate_series(0, 39999) g;
+CREATE INDEX ON reading (session, kind);
 ANALYZE

@@ -67,6 +67,17 @@ final class SelectiveQueriesTest {
                 .isLessThanOrEqualTo(3 * 925);
     }
 
+    /// One session has 1,000 readings, and ten of them have one of these kinds.
+    @Test
+    void aRangeWithEqualBoundsSkipsToALaterColumn() {
+        List<String> plan =
+                reads.plan(
+                        "SELECT value FROM reading WHERE session BETWEEN 7 AND 7 AND kind IN (3, 4)");
+        assertThat(CountedReads.keysRead(plan))
+                .as(String.join("\n", plan))
+                .isLessThanOrEqualTo(3 * 10);
+    }
+
     /// Both conditions hold for every row. PostgreSQL 15 loses the padded ones.
     @ParameterizedTest
     @ValueSource(strings = {"IS NOT NULL", "::int = 0"})

@@ -77,6 +77,7 @@ public final class Selectivity {
         double share = 1;
         // Two bounds of one column belong together: each leaves out what the other lets pass.
         Map<Integer, Double> ranges = new HashMap<>();
+        Map<Integer, Comparison> firstBounds = new HashMap<>();
         Map<Expr, List<Expr>> collated = new LinkedHashMap<>();
         for (Expr written : conjuncts) {
             Expr conjunct = Parameters.expected(written);
@@ -93,6 +94,11 @@ public final class Selectivity {
                 double present = 1 - shares.known().nullShare();
                 double inside = shares.inRange(range.operator(), range.constant());
                 ranges.merge(range.slot(), inside, (one, other) -> one + other - present);
+                Comparison first = firstBounds.putIfAbsent(range.slot(), range);
+                if (first != null && range.enclosesOneValueWith(first)) {
+                    // The histogram has no rows between two equal bounds.
+                    ranges.put(range.slot(), shares.equalTo(range.constant()));
+                }
             }
         }
         // The histogram is in the order of code points. For another order it serves as a sample.
@@ -115,7 +121,14 @@ public final class Selectivity {
     ///
     /// @param operator as if the column stood on the left
     private record Comparison(
-            int slot, ColumnSelectivity shares, String operator, Expr.Constant constant) {}
+            int slot, ColumnSelectivity shares, String operator, Expr.Constant constant) {
+        boolean enclosesOneValueWith(Comparison other) {
+            return operator.endsWith("=")
+                    && other.operator.endsWith("=")
+                    && !operator.equals(other.operator)
+                    && constant.equals(other.constant);
+        }
+    }
 
     private @Nullable Comparison comparisonOf(Expr conjunct) {
         if (!(conjunct instanceof Expr.Call call) || call.children().size() != 2) {
