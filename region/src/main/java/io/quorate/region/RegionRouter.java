@@ -41,6 +41,7 @@ import io.quorate.region.codec.CommitNotice;
 import io.quorate.region.internal.LargeReplies;
 import io.quorate.region.internal.SizeLimits;
 import io.quorate.region.route.LocalRegions;
+import io.quorate.region.route.NearbyReads;
 import io.quorate.region.route.RegionFinder;
 import io.quorate.region.route.RegionServices;
 import io.quorate.region.route.RegionSurvey;
@@ -94,6 +95,7 @@ public final class RegionRouter implements RegionClient {
     private final LargeReplies largeReplies;
     private final RegionFinder finder;
     private final ScanReplicas scanReplicas;
+    private final NearbyReads nearbyReads;
     private final Supplier<List<NodeId>> nodes;
     private final @Nullable PreSplitter preSplitter;
 
@@ -124,6 +126,7 @@ public final class RegionRouter implements RegionClient {
                         management == null ? () -> null : management.directoryHost(),
                         cache);
         scanReplicas = new ScanReplicas(env, local, finder, nearby);
+        nearbyReads = new NearbyReads(env, local);
         preSplitter =
                 management == null
                         ? null
@@ -242,7 +245,7 @@ public final class RegionRouter implements RegionClient {
     @Override
     public SendResult readNearby(
             ByteSlice key, long timeoutNanos, Function<RegionHeader, RegionRequest> request) {
-        RegionReply reply = local == null ? null : readHere(local, key, request, timeoutNanos);
+        RegionReply reply = nearbyReads.read(key, request, timeoutNanos);
         if (reply instanceof RegionError.KeyNotInRegion outside) {
             cache.learn(outside.region(), null);
             return new SendResult.Regroup();
@@ -251,20 +254,6 @@ public final class RegionRouter implements RegionClient {
         return reply instanceof RegionReply.Answer answer && answer.error() == null
                 ? new SendResult.Answered(answer)
                 : send(key, timeoutNanos, request);
-    }
-
-    private @Nullable RegionReply readHere(
-            LocalRegions regions,
-            ByteSlice key,
-            Function<RegionHeader, RegionRequest> request,
-            long timeoutNanos) {
-        Trace trace = Trace.current();
-        long mark = trace.begin(env);
-        try {
-            return regions.readHere(key, request, timeoutNanos);
-        } finally {
-            trace.end(env, mark, Step.READ, "local replica");
-        }
     }
 
     @Override

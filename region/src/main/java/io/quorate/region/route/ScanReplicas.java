@@ -4,12 +4,8 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
-import io.quorate.common.env.Priority;
-import io.quorate.common.env.Promise;
 import io.quorate.common.env.Slack;
 import io.quorate.common.env.Trace;
-import io.quorate.common.error.InternalErrors;
-import io.quorate.common.error.QuorateException;
 import io.quorate.common.trace.Step;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.CommitProtocol;
@@ -46,7 +42,7 @@ public final class ScanReplicas {
     public static final long ROUND_TRIP_MICROS_MAX = 5_000;
 
     /// Allows for a follower to catch up, and then to work for as long as a request may.
-    private static final long TRY_NANOS = 1_000_000_000L;
+    static final long TRY_NANOS = 1_000_000_000L;
 
     /// Allows for a replica to read its list of changed keys and a file's pages while it is paced.
     private static final long BACKUP_EXTRA_NANOS = 8_000_000_000L;
@@ -192,34 +188,15 @@ public final class ScanReplicas {
         }
     }
 
-    /// Reads on another thread, because nothing ends a wait for a disk that has stalled.
     private CallResult<RegionReply> callOwnStore(
             LocalRegions store, RegionCall call, long timeoutNanos) {
-        Cancellation cancellation = new Cancellation();
-        Promise<Supplier<RegionReply>> outcome = new Promise<>();
-        Trace fork = Trace.current().fork();
-        Runnable reading =
-                () -> {
-                    try {
-                        RegionReply reply =
-                                cancellation.callWith(
-                                        env, fork.binding(), () -> store.execute(call, TRY_NANOS));
-                        outcome.complete(() -> reply);
-                    } catch (RuntimeException | Error thrown) {
-                        QuorateException error = InternalErrors.ofStatement(thrown);
-                        outcome.complete(() -> {
-                            throw error;
-                        });
-                    }
-                };
-        env.tasks().start("scan-replica", Priority.shared(reading));
-        Supplier<RegionReply> ended = outcome.await(env, Slack.stretch(env, timeoutNanos));
-        if (ended == null) {
-            cancellation.cancel("the read is no longer awaited");
+        DetachedRead read = DetachedRead.start(env, () -> store.execute(call, TRY_NANOS));
+        RegionReply reply = read.await(timeoutNanos) ? read.reply() : null;
+        if (reply == null) {
+            read.cancel();
             return new CallResult.NoAnswer<>("the node's own replica did not answer in time");
         }
-        fork.join();
-        return new CallResult.Answered<>(ended.get());
+        return new CallResult.Answered<>(reply);
     }
 
     private boolean isAvoided(NodeId node) {

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Large scans read each region on one of its replicas. Node 1 leads all regions.
 final class ScanReplicasTest {
@@ -189,6 +190,42 @@ final class ScanReplicasTest {
 
     @Test
     void aGatewayLeavesItsOwnReplicaWhileItsDiskStalls() {
+        AtomicBoolean isStalled = stallableDiskOnNodeTwo();
+        createSpreadTable();
+        Scenario.Connection reader = cluster.connect(2);
+        reader.run("SET statement_forwarding = off");
+        isStalled.set(true);
+
+        assertThat(cluster.within(Duration.ofMillis(1_200), reader.start(SUM))).isEqualTo("60");
+        assertThat(cluster.within(PROMPTLY, reader.start(SUM))).isEqualTo("60");
+        assertThat(cluster.metric(2, "quorate_region_reads_total")).isPositive();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"follower", "stale"})
+    void followerReadsGoToTheLeaderUntilTheGatewaysDiskAnswers(String consistency) {
+        AtomicBoolean isStalled = stallableDiskOnNodeTwo();
+        cluster.followHistoryRetention();
+        createTable(SMALL_ROWS);
+        Scenario.Connection reader = cluster.connect(2);
+        reader.run("SET read_consistency = " + consistency);
+        String lookup = "SELECT v FROM t WHERE id = ";
+        assertThat(reader.query(lookup + 1)).isEqualTo("1");
+        isStalled.set(true);
+
+        assertThat(cluster.within(Duration.ofMillis(1_200), reader.start(lookup + 2)))
+                .isEqualTo("1");
+        assertThat(cluster.within(PROMPTLY, reader.start(lookup + 3))).isEqualTo("1");
+
+        isStalled.set(false);
+        cluster.world.runFor(Duration.ofMinutes(1));
+        long served = cluster.metric(2, FOLLOWER_READS);
+        assertThat(reader.query(lookup + 4)).isEqualTo("1");
+        assertThat(cluster.metric(2, FOLLOWER_READS)).isGreaterThan(served);
+    }
+
+    /// Returns the switch that makes each read of a row take a minute.
+    private AtomicBoolean stallableDiskOnNodeTwo() {
         AtomicBoolean isStalled = new AtomicBoolean();
         cluster.cluster()
                 .readFrom(env ->
@@ -199,14 +236,7 @@ final class ScanReplicasTest {
                                         isStalled.get()
                                                 && env.node().value() == 2
                                                 && family == Family.WRITE));
-        createSpreadTable();
-        Scenario.Connection reader = cluster.connect(2);
-        reader.run("SET statement_forwarding = off");
-        isStalled.set(true);
-
-        assertThat(cluster.within(Duration.ofMillis(1_200), reader.start(SUM))).isEqualTo("60");
-        assertThat(cluster.within(PROMPTLY, reader.start(SUM))).isEqualTo("60");
-        assertThat(cluster.metric(2, "quorate_region_reads_total")).isPositive();
+        return isStalled;
     }
 
     /// Returns what ends the outage.
