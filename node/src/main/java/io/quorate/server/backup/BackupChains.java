@@ -95,23 +95,6 @@ final class BackupChains {
         return first;
     }
 
-    /// The chain that ends with the newest backup, which must be finished.
-    Chain latest() {
-        List<Folder> sequence = contents.folders().stream().filter(Folder::isSequential).toList();
-        if (!sequence.isEmpty() && !sequence.getLast().isFinished()) {
-            throw new QuorateException(
-                            ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                            "the newest backup, "
-                                    + storage.pathOf(sequence.getLast())
-                                    + ", is incomplete")
-                    .withHint(
-                            "It was interrupted or is still running. "
-                                    + coverage()
-                                    + " Choose a time with --time.");
-        }
-        return newest();
-    }
-
     /// The chain that ends with the newest finished backup.
     Chain newest() {
         requireBackup();

@@ -73,6 +73,12 @@ final class BackupWriter {
         this.keepHistory = keepHistory;
     }
 
+    /// Returns a writer of a concurrent full backup, which neither replaces a hold nor leaves one.
+    static BackupWriter concurrent(JobContext context, BackupLocation location, long cluster) {
+        return new BackupWriter(
+                context, location, new BackupDirectory(location, 0), cluster, 0, Duration.ZERO);
+    }
+
     /// Takes a new backup. If it fails before its first checkpoint, it deletes its files if it can.
     ///
     /// @param previous the backup that an incremental one follows; null for a full one
@@ -199,8 +205,17 @@ final class BackupWriter {
     private StoredBackup finish(BackupService service, BackupFiles partial, Manifest manifest)
             throws IOException {
         try {
-            return directory.finish(
-                    partial, manifest, context.random(), runner::keepAlive, context.output());
+            StoredBackup backup =
+                    directory.finish(
+                            partial,
+                            manifest,
+                            context.random(),
+                            runner::keepAlive,
+                            context.output());
+            if (runner.isDistributed()) {
+                StartMarker.clear(storage, backup.files().folder());
+            }
+            return backup;
         } catch (IOException | RuntimeException failure) {
             runner.fail(failure);
             if (!isShared) {
@@ -224,7 +239,7 @@ final class BackupWriter {
                                                 + " to ")
                                 + Progress.time(plan.at()));
         if (runner.isDistributed()) {
-            storage.write(files.folder(), ExportTask.MARKER, ByteSlice.EMPTY);
+            StartMarker.write(storage, files.folder());
         }
         Manifest empty =
                 new Manifest(

@@ -23,10 +23,6 @@ record ExportTask(BackupFiles.Reference backup, int number, List<VersionQuery> q
         implements BackupTask {
     static final Codec<Exported> OUTPUT = Codecs.of(Exported.class);
 
-    /// The driver writes this file into a remote folder first. A node that finds it has the same storage, and not only a bucket
-    /// of the same name.
-    static final String MARKER = "started";
-
     /// @param blocks the file's entries for the index
     /// @param rest what another task must read
     record Exported(List<Block> blocks, List<VersionQuery> rest) {}

@@ -175,7 +175,7 @@ public final class NodeTasks {
                             ErrorCode.PROTOCOL_VIOLATION, "a flat backup cannot be written");
                 }
                 if (!export.backup().folder().equals(markedFolder)) {
-                    opened.storage().read(opened.open(export.backup()).folder(), ExportTask.MARKER);
+                    opened.storage().read(opened.open(export.backup()).folder(), StartMarker.FILE);
                     markedFolder = export.backup().folder();
                 }
             }

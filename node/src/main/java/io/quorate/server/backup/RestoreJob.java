@@ -51,7 +51,7 @@ public final class RestoreJob {
 
     /// Verifies what a restore would read, without a cluster.
     ///
-    /// @param at an even timestamp; null for that of the newest backup
+    /// @param at an even timestamp; null for that of the newest finished backup
     public void check(@Nullable Timestamp at) throws IOException {
         try (RestoreMarker marker = new RestoreMarker(context, location.storage());
                 TaskRunner runner = new TaskRunner(context, location)) {
@@ -256,13 +256,13 @@ public final class RestoreJob {
     private BackupChains.Chain chainAt(
             LocationContents contents, @Nullable Timestamp at, boolean isCheck) throws IOException {
         BackupChains.Chain chain =
-                BackupChains.preferIntact(
-                        contents,
-                        chains ->
-                                at == null
-                                        ? latest(contents, chains, isCheck)
-                                        : chains.covering(at),
-                        context.output());
+                at == null
+                        ? new NewestBackup(contents)
+                                .chain(
+                                        chains -> latest(contents, chains, isCheck),
+                                        context.output())
+                        : BackupChains.preferIntact(
+                                contents, chains -> chains.covering(at), context.output());
         if (chain.at().millis() - context.clock().wallMillis() > ClockOffsets.ORACLE_MILLIS_MAX) {
             context.output()
                     .accept(
@@ -277,7 +277,7 @@ public final class RestoreJob {
     /// @param isCheck whether the chain is only verified, so that doubt about its cluster does no harm
     private BackupChains.Chain latest(
             LocationContents contents, BackupChains chains, boolean isCheck) {
-        BackupChains.Chain chain = chains.latest();
+        BackupChains.Chain chain = chains.newest();
         contents.requireOneCluster();
         if (!isCheck && contents.mayBeMixed()) {
             throw new QuorateException(

@@ -147,7 +147,7 @@ final class StoredBackupsTest {
         assertThat(keysOf(full)).hasSize(9).isSorted();
         lastId = full.manifest().id();
         write(location(OLD_KEY), full, 2, 2);
-        BackupChains.Chain chain = BackupChains.read(location(OLD_KEY)).latest();
+        BackupChains.Chain chain = BackupChains.read(location(OLD_KEY)).newest();
         List<PageReader> readers = new ArrayList<>();
         for (StoredBackup backup : chain.backups()) {
             readers.add(new PageReader(backup.files(), backup.manifest().blocks(), _ -> true));

@@ -55,7 +55,7 @@ public interface BackupStorage extends Closeable {
     /// Begins a folder into which only the backup with this id writes.
     Folder create(Folder.Kind kind, int number, long id) throws IOException;
 
-    /// Stores a file of an unfinished folder. An existing one is replaced atomically.
+    /// Stores a file of a folder. An existing one is replaced atomically.
     void write(Folder folder, String file, ByteSlice bytes) throws IOException;
 
     /// Stores the manifest and makes the folder durable and finished, atomically. It may be finished after a failure too.

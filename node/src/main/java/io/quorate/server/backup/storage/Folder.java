@@ -24,7 +24,7 @@ public record Folder(String name, int number, Kind kind, boolean isFinished)
                     .thenComparing(Folder::name);
 
     /// Full and incremental backups are taken one after the other, and form a location's *sequence*.
-    /// A schedule writes the other kinds beside it. They repeat a number of the sequence.
+    /// The other kinds are written beside the sequence of a schedule. They repeat a number of the sequence.
     public enum Kind {
         FULL,
         INCREMENTAL,
@@ -70,6 +70,11 @@ public record Folder(String name, int number, Kind kind, boolean isFinished)
 
     public boolean isSequential() {
         return kind.isSequential();
+    }
+
+    /// Whether a directory has yet to rename the folder, or is deleting it.
+    public boolean hasPartialName() {
+        return name.endsWith(PARTIAL);
     }
 
     public Folder withFinished(boolean finished) {

@@ -39,7 +39,7 @@ public final class RestoreCommand implements Callable<Integer> {
             names = "--time",
             paramLabel = "TIME",
             description =
-                    "any time that the backups cover, with its zone: 2026-01-31T12:00:00Z or '2026-01-31 13:00:00.5+01'; or a value of txid_current() (default: the newest backup)")
+                    "any time that the backups cover, with its zone: 2026-01-31T12:00:00Z or '2026-01-31 13:00:00.5+01'; or a value of txid_current() (default: the newest finished backup)")
     private @Nullable String time;
 
     @Mixin private PartOptions part = new PartOptions();

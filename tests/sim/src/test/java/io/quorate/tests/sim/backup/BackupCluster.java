@@ -296,7 +296,7 @@ public final class BackupCluster implements Gateways, AutoCloseable {
     }
 
     /// Returns the sentence of `restore --check` that names the covered times.
-    String coverage(Path directory, Timestamp verified) {
+    String coverage(Path directory, @Nullable Timestamp verified) {
         try {
             new RestoreJob(context(), location(directory), false).check(verified);
             return output.getLast();

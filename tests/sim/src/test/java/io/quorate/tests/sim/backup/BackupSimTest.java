@@ -301,8 +301,6 @@ class BackupSimTest {
                     Files.move(
                             directory.resolve("000003-incremental"),
                             directory.resolve("000003-incremental.partial"));
-                    assertThatThrownBy(() -> target.restore(directory, null))
-                            .hasMessageContaining("is incomplete");
                     for (Timestamp outside :
                             List.of(
                                     new Timestamp(times.get(0).value() - 2),
@@ -312,7 +310,10 @@ class BackupSimTest {
                     }
 
                     target.beforeCall = () -> {};
-                    target.restore(directory, times.get(1));
+                    target.restore(directory, null);
+                    assertThat(target.output)
+                            .anyMatch(line ->
+                                    line.contains("000003-incremental.partial is unfinished"));
                     assertThat(target.sql(SUM)).containsExactly("299 0");
                 });
     }

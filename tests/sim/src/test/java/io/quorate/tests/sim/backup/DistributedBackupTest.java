@@ -333,7 +333,7 @@ final class DistributedBackupTest {
                     long endNanos = source.world.nowNanos() + Duration.ofMinutes(65).toNanos();
                     beforeWrite =
                             (node, file) -> {
-                                if (file.equals("started")) {
+                                if (file.equals("started") && writers.isEmpty()) {
                                     source.sql("UPDATE t SET v = 2; DROP TABLE t");
                                 } else if (hasRows(file) && source.world.nowNanos() < endNanos) {
                                     sleep(
