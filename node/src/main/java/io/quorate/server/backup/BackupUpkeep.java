@@ -135,6 +135,6 @@ public final class BackupUpkeep {
     }
 
     private BackupWriter writer(long cluster) {
-        return new BackupWriter(context, location, directory, cluster, 0, Duration.ZERO);
+        return BackupWriter.concurrent(context, location, cluster);
     }
 }

@@ -43,7 +43,12 @@ record ExportState(
     /// @param queries what is left
     record Lane(int number, List<Block> blocks, List<VersionQuery> queries) {}
 
-    record Saved(BackupFiles files, ExportState state) {}
+    record Saved(BackupFiles files, ExportState state) {
+        /// @param parent the id of a backup; 0 for none
+        boolean isFullOrFollows(long parent) {
+            return state.manifest().isFull() || state.manifest().parent() == parent;
+        }
+    }
 
     void save(BackupFiles files, RandomSource random) throws IOException {
         files.storage()

@@ -90,6 +90,15 @@ record LocationContents(BackupLocation location, List<Folder> folders, List<Entr
                 entries.stream().filter(entry -> !entry.folder().equals(folder)).toList());
     }
 
+    /// Whether a backup is here with its manifest, even if that has another key.
+    boolean has(Taken backup) {
+        return entries.stream()
+                .anyMatch(entry ->
+                        entry.manifest() == null
+                                ? entry.lacksKey() && entry.folder().name().equals(backup.folder())
+                                : entry.manifest().id() == backup.id());
+    }
+
     List<Folder> folders(Folder.Kind kind) {
         return folders.stream().filter(folder -> folder.kind() == kind).toList();
     }

@@ -8,6 +8,7 @@ import io.quorate.raftstore.internal.health.RecoveryPoint;
 import io.quorate.server.backup.NodeTasks;
 import io.quorate.server.backup.Taken;
 import io.quorate.server.backup.schedule.ScheduledRun.Outcome;
+import io.quorate.sql.internal.backup.ScheduledChain;
 import io.quorate.sql.internal.job.JobSource;
 import io.quorate.sql.internal.job.Jobs;
 import io.quorate.txn.internal.OwnTransactions;
@@ -102,6 +103,9 @@ public final class BackupScheduler implements JobSource, AutoCloseable {
 
     /// A turn is due by the clock. The other duties follow the turns, so they wait for a good backup.
     private boolean isDue(Duty duty, Seen seen) {
+        if (duty != Duty.TURN && !seen.newest().exists()) {
+            return false;
+        }
         long nanos = env.clock().nanos();
         long targetMillis = duty == Duty.TURN ? seen.nowMillis() : seen.newest().at().millis();
         if (duty == Duty.RENEWAL && seen.damage().needsRepair()) {
@@ -200,9 +204,18 @@ public final class BackupScheduler implements JobSource, AutoCloseable {
             ScheduleState state = change.apply(new Seen(before, turns.last(), damage, nowMillis));
             if (duty == Duty.TURN) {
                 ScheduleState good =
-                        damage.needsRepair() ? ScheduleState.created(state.createdMillis()) : state;
+                        damage.needsRepair() || !state.last().exists()
+                                ? ScheduleState.created(state.createdMillis())
+                                : state;
                 lastGoodNanos = env.clock().nanos() - good.ageMillis(nowMillis) * NANOS_PER_MILLI;
                 lastGood = good.last();
+                if (state.last().at().isAfter(before.last().at())
+                        && ClusterFeature.BACKUP_ORIGIN.isActive(env)) {
+                    new ScheduledChain(
+                                    state.last().id(),
+                                    nowMillis + schedule.keepHistory().toMillis())
+                            .write(transaction, schedule.name());
+                }
             }
             if (!state.equals(duty == Duty.TURN ? stored : before)) {
                 row.write(transaction, state);

@@ -9,7 +9,8 @@ import io.quorate.txn.internal.RecordTable;
 /// What the nodes share about one [Duty] of a schedule, stored under `bs` and the duty's row name. Times are the oracle's.
 ///
 /// @param createdMillis when a node first ran the schedule
-/// @param last the newest good backup that the duty has taken or seen to; has the id 0 before the first
+/// @param last the newest good backup that the duty has taken or seen to; has the id 0 before the first,
+///     and after a turn has found it lost
 /// @param runner identifies the run that has the turn; 0 if none has
 /// @param busyUntilMillis the end of the pause after a failure; ignored while a run has the turn
 record ScheduleState(long createdMillis, Taken last, @Fixed long runner, long busyUntilMillis) {
@@ -28,13 +29,14 @@ record ScheduleState(long createdMillis, Taken last, @Fixed long runner, long bu
                         && targetMillis / periodMillis > last.at().millis() / periodMillis);
     }
 
-    /// Before the first backup the age counts from the schedule's creation, so that an alert on it fires too.
+    /// Without a good backup the age counts from the schedule's creation, so that an alert on it fires too.
     long ageMillis(long nowMillis) {
-        return nowMillis - (last.id() == 0 ? createdMillis : last.at().millis());
+        return nowMillis - (last.exists() ? last.at().millis() : createdMillis);
     }
 
     ScheduleState with(Taken backup) {
-        return backup.at().isAfter(last.at())
+        boolean isLastLost = !backup.exists() && backup.at().equals(last.at());
+        return backup.at().isAfter(last.at()) || isLastLost
                 ? new ScheduleState(createdMillis, backup, runner, busyUntilMillis)
                 : this;
     }

@@ -142,15 +142,27 @@ final class ScheduledRun {
                         newest,
                         schedule.keepHistory(),
                         schedule.fullEvery(),
-                        backup -> {
-                            done = backup;
-                            countBackup(backup.isFull());
+                        this::noteLastGood,
+                        at -> {
+                            // No renewal would repair the damage before the upgrade is complete.
+                            if (ClusterFeature.BACKUP_ORIGIN.isActive(env)) {
+                                damage = damage.foundAt(at);
+                            }
                         });
         // Until the upgrade is complete, a turn is the only duty.
         if (!ClusterFeature.BACKUP_ORIGIN.isActive(env)) {
             retain(context, location);
         }
         return Outcome.SUCCEEDED;
+    }
+
+    private void noteLastGood(Taken backup) {
+        if (backup.exists()) {
+            countBackup(backup.isFull());
+        } else if (done.exists()) {
+            warnOfStoredBackups();
+        }
+        done = backup;
     }
 
     private Outcome renew(JobContext context, BackupLocation location) throws IOException {
@@ -188,6 +200,10 @@ final class ScheduledRun {
         outcome.complete(failure);
     }
 
+    private void warnOfStoredBackups() {
+        Events.warning(env, "backup", "the stored backups need attention; see this node's log");
+    }
+
     private void logFailure(String reason, @Nullable String hint) {
         log.warn(
                 "scheduled backup failed location=\"{}\" reason=\"{}\"",
@@ -199,8 +215,7 @@ final class ScheduledRun {
         if (line.startsWith(WARNING)) {
             log.warn("scheduled backup: {}", line.substring(WARNING.length()));
             if (duty != Duty.TURN) {
-                Events.warning(
-                        env, "backup", "the stored backups need attention; see this node's log");
+                warnOfStoredBackups();
             }
         } else {
             log.info("scheduled backup: {}", line);

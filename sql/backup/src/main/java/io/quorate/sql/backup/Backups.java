@@ -22,6 +22,7 @@ import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.internal.PartialRestoreWire;
 import io.quorate.sql.internal.backup.JobControl;
 import io.quorate.sql.internal.backup.JobControlWire;
+import io.quorate.sql.internal.backup.ScheduledChain;
 import io.quorate.sql.internal.job.JobSpec;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.Timestamp;
@@ -242,6 +243,11 @@ public final class Backups implements BackupService {
                     new Origin(
                             ClusterIdentity.of(transaction, env),
                             Hold.recorded(transaction, backups)));
+        }
+
+        @Override
+        public List<Scheduled> scheduledChains() {
+            return own.call(ScheduledChain::current);
         }
     }
 

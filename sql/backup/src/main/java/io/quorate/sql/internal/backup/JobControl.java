@@ -36,6 +36,13 @@ public interface JobControl {
     /// Returns the cluster's identity, and which of these backups it remembers having taken.
     Origin origin(List<Long> backups);
 
+    /// Lists the chains that the cluster's schedules are extending.
+    List<Scheduled> scheduledChains();
+
+    /// @param backup the id of the schedule's last backup
+    /// @param leftMillis for how much longer the schedule needs the history after it; positive
+    record Scheduled(@Fixed long backup, long leftMillis) {}
+
     /// @param cluster never changes, except by a recovery; 0 while backups cannot name their cluster
     record Origin(@Fixed long cluster, List<Long> remembered) {}
 

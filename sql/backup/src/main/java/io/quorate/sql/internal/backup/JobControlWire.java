@@ -24,6 +24,7 @@ public record JobControlWire(UnaryOperator<ByteSlice> transport) implements JobC
     private static final Codec<List<ByteSlice>> KEYS = Codecs.list(ByteSlice.class);
     private static final Codec<Restored> RESTORED = Codecs.of(Restored.class);
     private static final Codec<Origin> ORIGIN = Codecs.of(Origin.class);
+    private static final Codec<List<Scheduled>> SCHEDULED = Codecs.list(Scheduled.class);
 
     sealed interface Call {}
 
@@ -42,6 +43,9 @@ public record JobControlWire(UnaryOperator<ByteSlice> transport) implements JobC
     @Tag(5)
     record GetOrigin(List<Long> backups) implements Call {}
 
+    @Tag(6)
+    record ScheduledChains() implements Call {}
+
     /// Throws PROTOCOL_VIOLATION for a malformed request, which then has no effect.
     public static ByteSlice serve(JobControl service, ByteSlice request) {
         Call call;
@@ -59,6 +63,7 @@ public record JobControlWire(UnaryOperator<ByteSlice> transport) implements JobC
             case End end -> service.end(end.driver(), end.error());
             case Boundaries() -> KEYS.write(service.boundaries(), reply);
             case GetOrigin get -> ORIGIN.write(service.origin(get.backups()), reply);
+            case ScheduledChains() -> SCHEDULED.write(service.scheduledChains(), reply);
             case AdvanceRestore advance ->
                     RESTORED.write(
                             service.advanceRestore(advance.point(), advance.restored()), reply);
@@ -89,6 +94,11 @@ public record JobControlWire(UnaryOperator<ByteSlice> transport) implements JobC
     @Override
     public Origin origin(List<Long> backups) {
         return ORIGIN.read(call(new GetOrigin(backups)));
+    }
+
+    @Override
+    public List<Scheduled> scheduledChains() {
+        return SCHEDULED.read(call(new ScheduledChains()));
     }
 
     private ByteReader call(Call call) {

@@ -126,8 +126,9 @@ final class S3BackupTest {
             }
             proxy.holdsManifests.set(false);
             assertThat(server.keys(prefix + "/000002-")).isNotEmpty();
-            assertThat(failure(arguments("restore", location(), "--check")))
-                    .contains("is incomplete", "The backups cover");
+            assertThat(command("restore", "--check"))
+                    .containsPattern("000002-incremental-\\w+ is unfinished")
+                    .contains("The backups cover");
 
             Sql.execute(url, "DELETE FROM t WHERE k % 11 = 0");
             proxy.downloadedBytes.set(0);
@@ -295,7 +296,7 @@ final class S3BackupTest {
         try (BackupLocation location =
                 new BackupLocation(storage(1_000, CREDENTIALS), BackupKeys.NONE)) {
             new BackupJob(context(url, _ -> {}), location, id)
-                    .turn(previous, Duration.ofHours(1), Duration.ofDays(1), taken::add);
+                    .turn(previous, Duration.ofHours(1), Duration.ofDays(1), taken::add, _ -> {});
         }
         return taken.getLast();
     }
@@ -439,11 +440,6 @@ final class S3BackupTest {
         List<String> arguments = arguments(words);
         arguments.add(location());
         return GrowingCluster.command(arguments.toArray(String[]::new));
-    }
-
-    private String failure(List<String> arguments) throws IOException, InterruptedException {
-        assertThat(launch(arguments).waitFor()).isOne();
-        return Files.readString(directory.resolve("log"));
     }
 
     private Process launch(List<String> arguments) throws IOException {

@@ -1,16 +1,21 @@
 package io.quorate.tests.sim.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.VersionRange;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.server.backup.BackupLocation;
 import io.quorate.server.backup.Taken;
 import io.quorate.server.backup.encryption.BackupKeys;
+import io.quorate.server.backup.format.StoredBackup;
 import io.quorate.server.backup.schedule.BackupSchedule;
 import io.quorate.server.backup.schedule.BackupScheduler;
+import io.quorate.server.backup.storage.DirectoryStorage;
 import io.quorate.server.backup.storage.Folder;
 import io.quorate.sim.SimMachine;
 import io.quorate.sql.internal.PartialRestore;
@@ -25,6 +30,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -33,6 +39,9 @@ import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Scaled
 final class ScheduleSimTest {
@@ -221,6 +230,215 @@ final class ScheduleSimTest {
                 super.write(folder, file, ByteSlice.wrap(stored));
             }
         };
+    }
+
+    enum Loss {
+        NOTHING,
+        ALL_FOLDERS,
+        NEWEST_FOLDER,
+        NEWEST_MANIFEST,
+        ALL_MANIFESTS,
+        FILE_OF_THE_FULL_BACKUP
+    }
+
+    /// The storage refuses writes for longer than the history lasts, so the turns must start over.
+    @ParameterizedTest
+    @CsvSource({
+        "NOTHING, true",
+        "ALL_FOLDERS, true",
+        "NEWEST_FOLDER, true",
+        "NEWEST_MANIFEST, true",
+        "ALL_MANIFESTS, true",
+        "FILE_OF_THE_FULL_BACKUP, true",
+        "FILE_OF_THE_FULL_BACKUP, false"
+    })
+    void theRecoveryPointCountsOnlyFromAChainThatCanBeRestored(Loss loss, boolean isUpgraded) {
+        int released = ClusterFeature.BACKUP_ORIGIN.since() - 1;
+        with(
+                new BackupCluster(
+                        1,
+                        0,
+                        isUpgraded ? VersionRange.SUPPORTED : new VersionRange(released, released)),
+                source -> {
+                    source.sql(FILL);
+                    AtomicInteger refusedFulls = new AtomicInteger();
+                    source.bucket =
+                            _ -> new BackupLocation(refusingWrites(refusedFulls), BackupKeys.NONE);
+                    source.scheduleForGood(node ->
+                            new BackupSchedule(
+                                    UnlockedStorage.NAME,
+                                    () -> source.bucket.apply(node),
+                                    EVERY,
+                                    Duration.ofDays(1),
+                                    EVERY,
+                                    null));
+                    await(source, () -> source.counted(FINISHED) > 2);
+                    isStorageDown = true;
+                    inflict(loss);
+                    source.sql("UPDATE t SET v = 1");
+                    source.sleep(EVERY.multipliedBy(6));
+                    assertThat(refusedFulls.get() > 0).isEqualTo(loss != Loss.ALL_MANIFESTS);
+                    assertThat(source.sql("SHOW HEALTH").getLast())
+                            .contains(loss == Loss.NOTHING ? "would lose" : "no scheduled backup");
+
+                    if (loss == Loss.ALL_MANIFESTS) {
+                        inflict(Loss.ALL_FOLDERS);
+                    }
+                    isStorageDown = false;
+                    source.sleep(EVERY.multipliedBy(2));
+                    assertThat(recoveryPoint(source)).isLessThanOrEqualTo(2 * EVERY.toSeconds());
+                    assertThat(names()).noneMatch(name -> name.contains("concurrent"));
+                    source.restorePart(
+                            directory,
+                            isUpgraded ? null : newestTimestamp(),
+                            new PartialRestore.Selection("quorate", "t", "u", null));
+                    assertThat(source.sql("SELECT sum(v) FROM u")).containsExactly("100");
+                });
+    }
+
+    private Timestamp newestTimestamp() {
+        Folder newest = folders().stream().filter(Folder::isFinished).toList().getLast();
+        try {
+            return StoredBackup.open(new DirectoryStorage(directory), BackupKeys.NONE, newest)
+                    .manifest()
+                    .at();
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    private UnlockedStorage refusingWrites(AtomicInteger refusedFulls) {
+        return new UnlockedStorage(directory, (_, _) -> {}) {
+            @Override
+            public void write(Folder folder, String file, ByteSlice bytes) throws IOException {
+                if (isStorageDown) {
+                    refusedFulls.addAndGet(folder.kind() == Folder.Kind.FULL ? 1 : 0);
+                    throw new IOException("the storage is full");
+                }
+                super.write(folder, file, bytes);
+            }
+        };
+    }
+
+    private void inflict(Loss loss) {
+        List<Folder> all = folders();
+        try {
+            switch (loss) {
+                case NOTHING -> {}
+                case ALL_FOLDERS -> all.forEach(folder -> move(folder.name()));
+                case NEWEST_FOLDER -> move(all.getLast().name());
+                case NEWEST_MANIFEST, ALL_MANIFESTS -> {
+                    for (Folder folder :
+                            loss == Loss.ALL_MANIFESTS ? all : List.of(all.getLast())) {
+                        Files.write(directory.resolve(folder.name(), "manifest"), new byte[100]);
+                    }
+                }
+                case FILE_OF_THE_FULL_BACKUP -> {
+                    Folder full = all.getFirst();
+                    String file =
+                            Collections.min(new DirectoryStorage(directory).sizes(full).keySet());
+                    Files.delete(directory.resolve(full.name(), file));
+                }
+            }
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void commandsJoinTheChainOfAScheduleAndKeepItsHistory(boolean isBucket) {
+        Duration every = Duration.ofSeconds(10);
+        with(
+                new BackupCluster(1, 0),
+                source -> {
+                    source.sql(FILL);
+                    source.bucket =
+                            _ ->
+                                    new BackupLocation(
+                                            isBucket
+                                                    ? new UnlockedStorage(directory, (_, _) -> {})
+                                                    : new DirectoryStorage(directory),
+                                            BackupKeys.NONE);
+                    schedulers.add(
+                            source.schedule(
+                                    0,
+                                    new BackupSchedule(
+                                            UnlockedStorage.NAME,
+                                            () -> source.bucket.apply(0),
+                                            every,
+                                            Duration.ofDays(1),
+                                            every,
+                                            null)));
+                    await(source, () -> source.counted(FINISHED) > 1);
+                    Timestamp beforeFull = source.now();
+                    for (boolean isIncremental : List.of(false, true)) {
+                        source.sql("UPDATE t SET v = v + 1");
+                        source.backup(directory, isIncremental, Duration.ZERO);
+                        source.sql("UPDATE t SET v = v + 1");
+                        long before = source.counted(FINISHED);
+                        await(source, () -> source.counted(FINISHED) > before);
+                    }
+                    assertThat(source.counted(FAILURES)).isZero();
+                    assertThat(source.coverage(directory, null))
+                            .matches("The backups cover \\S+ to \\S+");
+                    assertThat(source.output)
+                            .anyMatch(line -> line.matches(".*concurrent-full.* is intact.*"));
+                    source.restorePart(
+                            directory,
+                            beforeFull,
+                            new PartialRestore.Selection("quorate", "t", "u", null));
+                    assertThat(source.sql("SELECT sum(v) FROM u")).containsExactly("0");
+
+                    // Once the history of a stopped schedule has ended, the sequence starts over.
+                    stop(source);
+                    source.sleep(every.multipliedBy(3));
+                    source.backup(directory, false, Duration.ZERO);
+                    assertThat(folders().getLast().kind()).isEqualTo(Folder.Kind.FULL);
+                });
+    }
+
+    @Test
+    void anInterruptedCommandResumesBesideASchedule() {
+        with(
+                new BackupCluster(1, 0),
+                source -> {
+                    source.sql(FILL + "; ALTER TABLE t SPLIT AT (20), (40), (60), (80)");
+                    source.schedule(
+                            0,
+                            new BackupSchedule(
+                                    UnlockedStorage.NAME,
+                                    () -> BackupLocation.of(directory),
+                                    Duration.ofHours(1),
+                                    Duration.ofDays(1),
+                                    null));
+                    source.sleep(Duration.ofSeconds(25));
+                    source.beforeCall =
+                            () -> {
+                                source.sleep(Duration.ofSeconds(6));
+                                if (folders().stream().anyMatch(this::hasCheckpoint)) {
+                                    throw new QuorateException(ErrorCode.IO_ERROR, "interrupted");
+                                }
+                            };
+                    assertThatThrownBy(() -> source.backup(directory, false, Duration.ZERO))
+                            .hasMessage("interrupted");
+                    source.beforeCall = () -> {};
+                    source.sql("UPDATE t SET v = 1");
+
+                    source.backup(directory, false, Duration.ZERO);
+                    assertThat(names())
+                            .containsExactly(
+                                    "000001-concurrent-full", "000001-full", "000002-incremental");
+                    source.restorePart(
+                            directory,
+                            null,
+                            new PartialRestore.Selection("quorate", "t", "u", null));
+                    assertThat(source.sql("SELECT sum(v) FROM u")).containsExactly("100");
+                });
+    }
+
+    private boolean hasCheckpoint(Folder folder) {
+        return Files.exists(directory.resolve(folder.name(), "checkpoint"));
     }
 
     /// The turns have begun again at number 1, while the renewal still has a number from before.
