@@ -107,7 +107,7 @@ final class ScanReplicasTest {
     void aSumIsConstantBesideTransfersAndSplits() {
         Scenario.Connection reader = createSpreadTable();
         String transfers =
-                IntStream.range(0, 60)
+                IntStream.range(0, 180)
                         .mapToObj(i ->
                                 "UPDATE t SET v = v + CASE id WHEN %d THEN 1 ELSE -1 END WHERE id IN (%1$d, %d)"
                                         .formatted(i % 30, 30 + i * 7 % 30))
