@@ -2,6 +2,7 @@ package io.quorate.sql.plan.explain;
 
 import io.quorate.sql.algebra.Rel.JoinKind;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.parse.print.Identifiers;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.row.TableRows;
 import java.util.LinkedHashMap;
@@ -186,10 +187,10 @@ final class PlanTitles {
 
     private static String name(PlanNode.ChangedTable table) {
         TableDescriptor descriptor = table.rows().table();
-        return descriptor.name();
+        return Identifiers.quote(descriptor.name());
     }
 
     private static String named(String name, String alias) {
-        return name.equals(alias) ? name : name + " " + alias;
+        return Identifiers.quote(name) + (name.equals(alias) ? "" : " " + Identifiers.quote(alias));
     }
 }
