@@ -34,6 +34,7 @@ public enum ClusterFeature {
     ADJACENT_EXCLUSIONS(8, "an exclusion constraint on adjacent ranges"),
     INVERTED_INCLUDES(8, "a GiST index with included columns"),
     BACKUP_PAGES(8, "a backup request that a replica answers with compressed pages"),
+    INDEX_DROP_JOBS(8, "a job that drops an index"),
     ;
 
     private final int since;

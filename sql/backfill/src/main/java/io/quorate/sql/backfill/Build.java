@@ -10,13 +10,12 @@ import io.quorate.sql.exec.load.KeySink;
 import io.quorate.sql.exec.load.TableLoad;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.internal.job.Job;
-import io.quorate.sql.internal.job.JobSpec;
+import io.quorate.sql.internal.job.JobPart;
 import io.quorate.sql.row.LongValueReader;
 import io.quorate.sql.row.LongValueWriter;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.Transaction;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Coordinates one build: chooses where it runs, and takes it through its rounds.
@@ -61,37 +60,35 @@ final class Build {
         longValueBytesMin = LongValueWriter.bytesMin(node.env());
     }
 
-    void run(JobSpec spec) {
+    void run() {
         try {
             if (!rows.exceeds(sizes.smallBytes())) {
                 runHere(null);
                 return;
             }
-            BuildPlan plan = owner.plan();
-            if (plan == null || !plan.isPortable() || !tryTasks(spec, plan)) {
-                runJob(spec, this::runHere);
+            switch (owner) {
+                case BuildOwner.Exclusive exclusive ->
+                        node.jobs().runInParts(exclusive.spec(), this::runLarge);
+                case BuildOwner.Concurrent concurrent -> runLarge(concurrent.job());
             }
         } finally {
             rows.close();
         }
     }
 
-    private void runJob(JobSpec spec, Consumer<Job> body) {
-        node.jobs()
-                .run(
-                        spec,
-                        job -> {
-                            body.accept(job);
-                            return true;
-                        });
+    private void runLarge(JobPart part) {
+        BuildPlan plan = owner.plan();
+        if (plan == null || !plan.isPortable() || !tryTasks(part, plan)) {
+            node.jobs().runPart(part, this::runHere);
+        }
     }
 
     /// False if the runs found no room. The coordinator needs none for what fits into memory or is in order already.
-    private boolean tryTasks(JobSpec spec, BuildPlan plan) {
+    private boolean tryTasks(JobPart part, BuildPlan plan) {
         KeySink sink =
                 owner instanceof BuildOwner.Exclusive exclusive ? exclusive.newSink(limits) : null;
         try {
-            runJob(spec, job -> runTasks(job, plan));
+            node.jobs().runPart(part, job -> runTasks(job, plan));
         } catch (QuorateException error) {
             if (isRepeatable
                     && (error.code() == ErrorCode.CONFIGURATION_LIMIT_EXCEEDED

@@ -6,6 +6,8 @@ import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.exec.load.KeySink;
 import io.quorate.sql.exec.spill.Workspace;
+import io.quorate.sql.internal.job.JobPart;
+import io.quorate.sql.internal.job.JobSpec;
 import io.quorate.txn.internal.Transaction;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +22,9 @@ public sealed interface BuildOwner {
 
     /// A transaction that keeps writers out, and whose commit publishes the keys.
     non-sealed interface Exclusive extends BuildOwner {
+        /// Describes the job that a large build becomes.
+        JobSpec spec();
+
         /// Sees the rows of the source.
         Transaction reader();
 
@@ -32,6 +37,9 @@ public sealed interface BuildOwner {
         /// @param reader a running transaction that writes nothing
         /// @param from the first row that lies after the stored checkpoint
         record Round(Transaction reader, ByteSlice from) {}
+
+        /// The build's part of the job, which began with the wait for older writers.
+        JobPart job();
 
         /// Takes a new snapshot, and releases the one before.
         Round beginRound();

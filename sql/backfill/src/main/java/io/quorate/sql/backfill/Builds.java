@@ -8,7 +8,6 @@ import io.quorate.sql.exec.spill.NodeMemory;
 import io.quorate.sql.exec.spill.TemporaryFiles;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.function.resolve.Functions;
-import io.quorate.sql.internal.job.JobSpec;
 import io.quorate.sql.internal.job.Jobs;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.TransactionManager;
@@ -63,8 +62,7 @@ public final class Builds {
     ///
     /// @param limits its quotas bind the memory of each task, and the temporary files on each node
     /// @param rowsTotal an estimate; 0 if unknown
-    public void run(
-            JobSpec spec, RowMapping mapping, BuildOwner owner, Workspace limits, long rowsTotal) {
-        new Build(node, mapping, owner, limits, rowsTotal).run(spec);
+    public void run(RowMapping mapping, BuildOwner owner, Workspace limits, long rowsTotal) {
+        new Build(node, mapping, owner, limits, rowsTotal).run();
     }
 }

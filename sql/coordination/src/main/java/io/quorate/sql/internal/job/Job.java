@@ -17,6 +17,13 @@ public final class Job {
     private final TaskQueue tasks;
     private final JobResources resources;
     private final long startMillis;
+
+    /// The part of a listed job that this unlisted job carries out; null if this job is listed.
+    private final @Nullable JobPart part;
+
+    /// The job's own tasks, or those of its latest part.
+    private volatile TaskQueue shownTasks;
+
     private final Cancellation cancellation = new Cancellation();
     private volatile Progress progress = new Progress("starting", 0, 0);
     private volatile @Nullable Baseline baseline;
@@ -30,13 +37,21 @@ public final class Job {
     /// @param total an estimate in the same unit; 0 if unknown
     public record Progress(String phase, long done, long total) {}
 
-    Job(Env env, long id, JobSpec spec, TaskQueue tasks, JobResources resources) {
+    Job(
+            Env env,
+            long id,
+            JobSpec spec,
+            TaskQueue tasks,
+            JobResources resources,
+            @Nullable JobPart part) {
         this.env = env;
         startMillis = env.clock().wallMillis();
         this.id = id;
         this.spec = spec;
         this.tasks = tasks;
         this.resources = resources;
+        this.part = part;
+        shownTasks = tasks;
     }
 
     public long id() {
@@ -58,6 +73,9 @@ public final class Job {
             baseline = new Baseline(env.clock().nanos(), done);
         }
         progress = new Progress(phase, done, total);
+        if (part != null) {
+            part.report(phase, done, total);
+        }
     }
 
     public Progress progress() {
@@ -84,6 +102,15 @@ public final class Job {
         cancellation.cancel(reason);
     }
 
+    JobSpec spec() {
+        return spec;
+    }
+
+    /// Lists the nodes that run these tasks as the job's nodes.
+    void show(TaskQueue running) {
+        shownTasks = running;
+    }
+
     Cancellation cancellation() {
         return cancellation;
     }
@@ -100,7 +127,7 @@ public final class Job {
                 startMillis,
                 null,
                 null,
-                tasks.busyNodes());
+                shownTasks.busyNodes());
     }
 
     JobStatus endStatus(@Nullable Throwable failure) {

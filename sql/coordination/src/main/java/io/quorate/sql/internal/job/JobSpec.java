@@ -18,7 +18,9 @@ public record JobSpec(Kind kind, String description, long database, long role) {
         CONVERSION,
         SUBSCRIPTION,
         /// Sent from cluster version 6 on, before which `pg_cron` cannot be installed.
-        CRON;
+        CRON,
+        /// Sent from cluster version 8 on.
+        INDEX_DROP;
 
         public String label() {
             return name().toLowerCase(Locale.ROOT).replace('_', ' ');

@@ -11,6 +11,7 @@ import io.quorate.sql.lock.SessionLocks;
 import io.quorate.txn.internal.TransactionManager;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -79,10 +80,46 @@ public final class Jobs {
     /// ends it. On return its tasks on this node have ended, and those on other nodes are being cancelled.
     /// An [abandoned][Job#isAbandoned] job ends with CANNOT_CONNECT_NOW.
     public <T> T run(JobSpec spec, Function<Job, T> body) {
+        return runListed(spec, job -> call(job, body));
+    }
+
+    /// As [#run], but at the caller's priority, for a job whose bulk work is done by [#runPart].
+    public void runInParts(JobSpec spec, Consumer<JobPart> body) {
+        runListed(
+                spec,
+                job ->
+                        callCancellable(
+                                job,
+                                () -> {
+                                    body.accept(new JobPart(job, 0, 1));
+                                    return job;
+                                }));
+    }
+
+    /// Runs a part of a job at bulk priority, on that job's thread. The body gets an unlisted job,
+    /// whose tasks and resources end with the part. The whole job can so go on after a part has failed.
+    public void runPart(JobPart part, Consumer<Job> body) {
+        Job whole = part.job();
+        Running running = open(whole.spec(), part);
+        whole.show(running.job().tasks());
+        try {
+            call(
+                    running.job(),
+                    job -> {
+                        body.accept(job);
+                        return job;
+                    });
+        } finally {
+            whole.show(whole.tasks());
+            endTasks(running.job(), running.hosted());
+        }
+    }
+
+    private <T> T runListed(JobSpec spec, Function<Job, T> body) {
         Running running = begin(spec);
         Throwable failure = null;
         try {
-            return call(running.job(), body);
+            return body.apply(running.job());
         } catch (RuntimeException | Error thrown) {
             failure = thrown;
             throw thrown;
@@ -102,12 +139,18 @@ public final class Jobs {
     record Running(Job job, TaskGroup<Long, TaskReply> hosted) {}
 
     Running begin(JobSpec spec) {
+        Running running = open(spec, null);
+        registry.add(running.job());
+        DueRun.adopt(running.job());
+        return running;
+    }
+
+    private Running open(JobSpec spec, @Nullable JobPart part) {
         long id = env.random().nextLong() >>> 11;
+        long number = JobStatus.numberOf(part == null ? id : part.job().id());
         TaskGroup<Long, TaskReply> hosted = host.open(id, env.node());
-        Job job = new Job(env, id, spec, new TaskQueue(env, host, regions, id), hosted.resources());
-        registry.add(job);
-        DueRun.adopt(job);
-        return new Running(job, hosted);
+        TaskQueue tasks = new TaskQueue(env, host, regions, id, number);
+        return new Running(new Job(env, id, spec, tasks, hosted.resources(), part), hosted);
     }
 
     void end(Running running, @Nullable Throwable failure) {
@@ -120,9 +163,12 @@ public final class Jobs {
     }
 
     <T> T call(Job job, Function<Job, T> body) {
+        return callCancellable(job, () -> Priority.BULK.call(() -> body.apply(job)));
+    }
+
+    private <T> T callCancellable(Job job, Supplier<T> body) {
         try {
-            return job.cancellation()
-                    .callNested(env, () -> Priority.BULK.call(() -> body.apply(job)));
+            return job.cancellation().callNested(env, body);
         } catch (QuorateException error) {
             throw job.isAbandoned() && error.code() == ErrorCode.QUERY_CANCELED
                     ? new QuorateException(ErrorCode.CANNOT_CONNECT_NOW, error.message(), error)

@@ -56,6 +56,7 @@ public final class TaskQueue {
     private final TaskHost host;
     private final RegionClient regions;
     private final long job;
+    private final long jobNumber;
     private final Map<NodeId, Worker> workers = new TreeMap<>();
     private final Mailbox<Ended> ended = new Mailbox<>();
     private volatile List<NodeId> busyNodes = List.of();
@@ -108,11 +109,13 @@ public final class TaskQueue {
         }
     }
 
-    TaskQueue(Env env, TaskHost host, RegionClient regions, long job) {
+    /// @param jobNumber names the job in errors
+    TaskQueue(Env env, TaskHost host, RegionClient regions, long job, long jobNumber) {
         this.env = env;
         this.host = host;
         this.regions = regions;
         this.job = job;
+        this.jobNumber = jobNumber;
     }
 
     /// Adds a task. It runs on this node if its place is lost.
@@ -340,14 +343,14 @@ public final class TaskQueue {
     private QuorateException lost(Worker worker) {
         return new QuorateException(
                 ErrorCode.CONNECTION_FAILURE,
-                "node " + worker.node.value() + " lost a task of job " + JobStatus.numberOf(job));
+                "node " + worker.node.value() + " lost a task of job " + jobNumber);
     }
 
     private QuorateException givenUp(Worker worker) {
         return new QuorateException(
                         ErrorCode.INSUFFICIENT_RESOURCES,
                         "a task of job %s is not repeated, because its node has stopped %d times"
-                                .formatted(JobStatus.numberOf(job), DEATHS_MAX))
+                                .formatted(jobNumber, DEATHS_MAX))
                 .withHint(
                         "Look for the cause in the log of node %d before you run the job again."
                                 .formatted(worker.node.value()));
@@ -356,7 +359,7 @@ public final class TaskQueue {
     private QuorateException oversized() {
         return new QuorateException(
                         ErrorCode.PROGRAM_LIMIT_EXCEEDED,
-                        "a task of job " + JobStatus.numberOf(job) + " is too large")
+                        "a task of job " + jobNumber + " is too large")
                 .withDetail("Its input or result cannot be sent: " + Network.OVERSIZED + ".")
                 .withHint("Use shorter keys or values.");
     }

@@ -177,6 +177,21 @@ public final class Backfill {
                     }
 
                     @Override
+                    public JobSpec spec() {
+                        TableDescriptor table = mapping.target().table();
+                        String name = table.schema() + "." + table.name();
+                        return new JobSpec(
+                                mapping.isRewrite()
+                                        ? JobSpec.Kind.TABLE_REWRITE
+                                        : JobSpec.Kind.INDEX_BUILD,
+                                mapping.isRewrite()
+                                        ? name
+                                        : table.secondary().getFirst().name() + " on " + name,
+                                schema.database().oid(),
+                                role);
+                    }
+
+                    @Override
                     public Transaction reader() {
                         return reader;
                     }
@@ -189,19 +204,9 @@ public final class Backfill {
         run(mapping, owner, estimateRows(source));
     }
 
-    /// Runs a build under the session's role and limits.
+    /// Runs a build under the session's limits.
     public void run(RowMapping mapping, BuildOwner owner, long rowsTotal) {
-        TableDescriptor table = mapping.target().table();
-        String name = table.schema() + "." + table.name();
-        JobSpec spec =
-                new JobSpec(
-                        mapping.isRewrite() ? JobSpec.Kind.TABLE_REWRITE : JobSpec.Kind.INDEX_BUILD,
-                        mapping.isRewrite()
-                                ? name
-                                : table.secondary().getFirst().name() + " on " + name,
-                        schema.database().oid(),
-                        role);
-        session.builds().run(spec, mapping, owner, workspace, rowsTotal);
+        session.builds().run(mapping, owner, workspace, rowsTotal);
     }
 
     /// Writes the rows of a query into an empty table, as a job if they are many. Returns their number.

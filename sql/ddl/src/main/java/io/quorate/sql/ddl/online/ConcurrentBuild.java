@@ -1,6 +1,7 @@
 package io.quorate.sql.ddl.online;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
@@ -17,6 +18,7 @@ import io.quorate.sql.ddl.backfill.Backfill;
 import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.vector.VectorMaintenance;
+import io.quorate.sql.internal.job.JobPart;
 import io.quorate.sql.row.IndexRecords;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.Transaction;
@@ -50,6 +52,9 @@ final class ConcurrentBuild implements BuildOwner.Concurrent {
 
     /// Runs until the round's entries are loaded, so that garbage collection keeps the writers' deletions.
     private @Nullable Transaction snapshot;
+
+    /// Null until the pass runs.
+    private @Nullable JobPart job;
 
     private JobRecord begun = JobRecord.begun(0);
     private long rowsScanned;
@@ -128,13 +133,15 @@ final class ConcurrentBuild implements BuildOwner.Concurrent {
     }
 
     /// Adds the missing entries, from the stored checkpoint on. Throws UNIQUE_VIOLATION for a duplicate.
-    void run(long rowsTotal) {
+    void run(JobPart part, long rowsTotal) {
+        job = part;
         try {
             backfill.run(mapping, this, rowsTotal);
         } finally {
             releaseSnapshot();
         }
         if (rows.index().offers(Capability.NEAREST_SEARCH)) {
+            part.enter("partitioning vectors");
             new VectorMaintenance(schemas, mapping.target().table(), rows.index()).finishBuild();
         }
     }
@@ -147,6 +154,11 @@ final class ConcurrentBuild implements BuildOwner.Concurrent {
     @Override
     public QuorateException duplicate(IndexDescriptor index, @Nullable Object[] row) {
         return backfill.duplicate(mapping.target().table(), index, row);
+    }
+
+    @Override
+    public JobPart job() {
+        return Check.present(job, "the pass runs");
     }
 
     @Override

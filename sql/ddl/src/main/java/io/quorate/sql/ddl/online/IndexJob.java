@@ -15,6 +15,7 @@ import io.quorate.sql.ddl.backfill.Backfill;
 import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.SchemaManager;
+import io.quorate.sql.internal.job.JobPart;
 import io.quorate.sql.internal.job.JobSource;
 import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.lock.SessionLocks.Scope;
@@ -58,6 +59,7 @@ final class IndexJob {
 
     private final SchemaManager schemas;
     private final JobSession session;
+    private final JobPart job;
     private final SessionLocks locks;
     private final LockTag tableTag;
     private final long tableOid;
@@ -73,11 +75,13 @@ final class IndexJob {
     IndexJob(
             SchemaManager schemas,
             JobSession session,
+            JobPart job,
             long tableOid,
             long indexOid,
             @Nullable String command) {
         this.schemas = schemas;
         this.session = session;
+        this.job = job;
         this.locks = session.publisher().locks();
         this.tableTag = LockTag.relation(tableOid);
         this.tableOid = tableOid;
@@ -125,7 +129,7 @@ final class IndexJob {
     }
 
     private boolean isAbandoned() {
-        return schemas.isStopped() || JobSource.isAbandoned();
+        return schemas.isStopped() || JobSource.isAbandoned() || job.job().isAbandoned();
     }
 
     /// Takes the lock again if it was lost. That waits for a node that has taken the job over.
@@ -155,7 +159,7 @@ final class IndexJob {
         }
         if (table.compatibleSince() < table.version()) {
             report(index.isBeingBuilt() ? IndexProgress.WAITING : IndexProgress.RETIRING, 0);
-            awaitWriters();
+            awaitWriters(table);
             // Stops the writers that the wait missed because they had lost their locks.
             change(table, (now, _) -> now.withoutOlderWriters());
             return true;
@@ -174,13 +178,19 @@ final class IndexJob {
     }
 
     /// Includes those whose foreign key checks may still read the table through an older descriptor.
-    private void awaitWriters() {
+    private void awaitWriters(TableDescriptor table) {
+        String phase = job.job().progress().phase();
+        job.enter(
+                "waiting for the open transactions that write to %s.%s"
+                        .formatted(table.schema(), table.name()));
         locks.awaitHolders(tableTag, TableLockMode.EXCLUSIVE);
+        job.enter(phase);
     }
 
     /// False if the table changed first, which takes a lost lock.
     private boolean backfill(TableDescriptor table) {
         report(IndexProgress.SCANNING, 0);
+        job.enter("scanning");
         IndexDescriptor index = Check.present(table.index(indexOid), "the job has an index");
         if (isResumed && ClusterFeature.COUNTED_RESUMPTIONS.isActive(schemas.env())) {
             countResumption(index);
@@ -198,9 +208,12 @@ final class IndexJob {
                             session,
                             rowsTotal,
                             rowsDone -> reportBackfill(table, rowsDone),
-                            this::awaitWriters);
+                            () -> awaitWriters(table));
                 });
-        passes.forEach(each -> each.run(rowsTotal));
+        for (int i = 0; i < passes.size(); i++) {
+            passes.get(i).run(job.share(i, passes.size()), rowsTotal);
+        }
+        job.enter("publishing");
         return !passes.isEmpty();
     }
 

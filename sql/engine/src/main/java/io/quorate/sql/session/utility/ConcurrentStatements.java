@@ -14,6 +14,7 @@ import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.schema.TemporaryObjects;
+import io.quorate.sql.internal.job.JobPart;
 import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.lock.model.LockTag;
 import io.quorate.sql.lock.model.TableLockMode;
@@ -25,6 +26,7 @@ import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.UtilityStatement;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.TransactionBlock;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -63,11 +65,7 @@ final class ConcurrentStatements {
     @Nullable String runIfConcurrent(Statement statement) {
         return switch (statement) {
             case TableStatement.CreateIndex create when create.concurrently() && standsAlone() -> {
-                Target built =
-                        indexes().create(authorized(create, () -> steps.create(create, true)));
-                if (built != null && !create.only()) {
-                    buildBelow(built);
-                }
+                create(create);
                 yield "CREATE INDEX";
             }
             case ObjectStatement.Drop drop when drop.concurrently() && standsAlone() -> drop(drop);
@@ -111,36 +109,50 @@ final class ConcurrentStatements {
     }
 
     /// Builds the index of a partitioned table on one partition after the other. After an error it is dropped, unless that
-    /// fails too, as it does after a cancel.
-    private void buildBelow(Target top) {
+    /// fails too, as it does after a cancel of the statement.
+    private void create(TableStatement.CreateIndex statement) {
+        List<Target> incomplete = new ArrayList<>();
         try {
-            buildOnPartitions(top);
+            indexes()
+                    .create(
+                            null,
+                            authorized(statement, () -> steps.create(statement, true)),
+                            (top, job) -> {
+                                if (!statement.only()) {
+                                    incomplete.add(top);
+                                    buildOnPartitions(top, job);
+                                }
+                            });
         } catch (QuorateException error) {
-            try {
-                change.commitStep(() -> {
-                    steps.drop(top);
-                    return top;
-                });
-            } catch (QuorateException notDropped) {
-                error.addSuppressed(notDropped);
-                session.warn(
-                        "01000", "index \"" + top.index().name() + "\" remains invalid; drop it");
-            }
+            incomplete.forEach(top -> dropAfter(error, top));
             throw error;
         }
     }
 
-    private void buildOnPartitions(Target above) {
+    private void dropAfter(QuorateException error, Target top) {
+        try {
+            change.commitStep(() -> {
+                steps.drop(top);
+                return top;
+            });
+        } catch (QuorateException notDropped) {
+            error.addSuppressed(notDropped);
+            session.warn("01000", "index \"" + top.index().name() + "\" remains invalid; drop it");
+        }
+    }
+
+    private void buildOnPartitions(Target above, JobPart job) {
         Schema schema = schemas.catalog().schema(session.schema().databaseOid());
         TableDescriptor table = schema.table(above.table());
-        for (TableDescriptor partition :
-                table != null && table.isPartitioned()
-                        ? schema.childrenOf(table)
-                        : List.<TableDescriptor>of()) {
-            Target copy = indexes().create(() -> steps.copyTo(partition.oid(), above));
-            if (copy != null) {
-                buildOnPartitions(copy);
-            }
+        List<TableDescriptor> partitions =
+                table != null && table.isPartitioned() ? schema.childrenOf(table) : List.of();
+        for (int i = 0; i < partitions.size(); i++) {
+            long partition = partitions.get(i).oid();
+            indexes()
+                    .create(
+                            job.share(i, partitions.size()),
+                            () -> steps.copyTo(partition, above),
+                            this::buildOnPartitions);
         }
     }
 
