@@ -11,7 +11,7 @@ import java.util.Locale;
 /// @param key the beginning of the key for a row or a latch, or the name of another lock in UTF-8; empty if it is unknown
 /// @param relation its oid for a table lock; otherwise 0
 /// @param holder the start timestamp of its transaction for a row, and otherwise its process id; 0 if it is unknown
-/// @param queueLength how many other requests waited for the key already
+/// @param queueLength how many other requests waited for the key when the wait began
 public record Wait(
         Kind kind, ByteSlice key, long relation, long holder, int queueLength, long nanos) {
     /// A statement keeps this many of its waits.
@@ -43,8 +43,8 @@ public record Wait(
         return new Wait(Kind.LATCH, shortCopy(key), 0, 0, queueLength, 0);
     }
 
-    /// A slice would keep its whole request alive.
-    private static ByteSlice shortCopy(ByteSlice key) {
+    /// Copies the beginning of a key. A slice would keep its whole request alive.
+    public static ByteSlice shortCopy(ByteSlice key) {
         return ByteSlice.wrap(key.slice(0, Math.min(key.length(), KEY_BYTES_MAX)).toByteArray());
     }
 
@@ -70,10 +70,9 @@ public record Wait(
                     && holder == other.holder
                     && relation == other.relation
                     && key.equals(other.key)) {
-                waits.set(
-                        i,
-                        (queueLength > other.queueLength ? this : other)
-                                .lasting(nanos + other.nanos));
+                // A later slice of a wait for one holder also counts the requests behind it.
+                boolean isNewQueue = holder == 0 && queueLength > other.queueLength;
+                waits.set(i, (isNewQueue ? this : other).lasting(nanos + other.nanos));
                 return;
             }
         }

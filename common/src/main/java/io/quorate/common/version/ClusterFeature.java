@@ -35,6 +35,7 @@ public enum ClusterFeature {
     INVERTED_INCLUDES(8, "a GiST index with included columns"),
     BACKUP_PAGES(8, "a backup request that a replica answers with compressed pages"),
     INDEX_DROP_JOBS(8, "a job that drops an index"),
+    AWAITED_KEYS(8, "a list of locks with the keys of the awaited rows"),
     ;
 
     private final int since;

@@ -63,6 +63,7 @@ import io.quorate.sql.system.TableRegionsView;
 import io.quorate.sql.system.TableSizesView;
 import io.quorate.sql.system.replication.SlotViews;
 import io.quorate.sql.system.replication.SubscriptionViews;
+import io.quorate.sql.system.trace.AwaitedLocksView;
 import io.quorate.sql.system.trace.EventsView;
 import io.quorate.sql.system.trace.SlowStatementViews;
 import io.quorate.sql.system.trace.StatementsView;
@@ -200,6 +201,7 @@ record ServiceFactory(
                         SlowStatementViews.statements(monitor.records()),
                         SlowStatementViews.waits(monitor.records()),
                         SlowStatementViews.errors(monitor.records()),
+                        AwaitedLocksView.of(),
                         TraceViews.traces(monitor.records()),
                         TraceViews.spans(monitor.records()),
                         TraceViews.last(monitor),

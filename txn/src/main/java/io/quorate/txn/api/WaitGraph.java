@@ -1,5 +1,6 @@
 package io.quorate.txn.api;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.Fixed;
 import io.quorate.common.codec.Tag;
 import io.quorate.tso.api.Timestamp;
@@ -64,5 +65,5 @@ public interface WaitGraph {
         record Deadlock(List<Waiter> cycle) implements Verdict {}
     }
 
-    record RowWait(Waiter waiter, List<Timestamp> holders) {}
+    record RowWait(Waiter waiter, ByteSlice key, List<Timestamp> holders) {}
 }

@@ -1,5 +1,6 @@
 package io.quorate.txn.lock;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
@@ -40,7 +41,7 @@ public final class DetectorNode implements WaitGraph {
     private volatile Consumer<Waiter> victims = _ -> {};
     private volatile long recentUntilNanos;
 
-    private record Reported(Contender contender, List<Timestamp> holders) {}
+    private record Reported(Contender contender, ByteSlice key, List<Timestamp> holders) {}
 
     public DetectorNode(Env env, DetectorHost host) {
         recentUntilNanos = env.clock().nanos();
@@ -56,13 +57,17 @@ public final class DetectorNode implements WaitGraph {
     ///
     /// @param yields whether it counts as younger than every transaction
     List<Timestamp> waits(
-            Timestamp transaction, boolean yields, List<Timestamp> holders, long ttlMillis) {
+            Timestamp transaction,
+            boolean yields,
+            ByteSlice key,
+            List<Timestamp> holders,
+            long ttlMillis) {
         Reported before = rowWaits.get(transaction);
         Contender contender =
                 before == null
                         ? new Contender(waiterOf.apply(transaction), yields)
                         : before.contender();
-        rowWaits.put(transaction, new Reported(contender, List.copyOf(holders)));
+        rowWaits.put(transaction, new Reported(contender, key, List.copyOf(holders)));
         List<Blocker> blockers = holders.stream().<Blocker>map(Blocker.RowHolder::new).toList();
         if (ask(new DetectorRequest.Waits(contender, blockers, ttlMillis))
                 instanceof Verdict.Deadlock(List<Waiter> cycle)) {
@@ -121,7 +126,7 @@ public final class DetectorNode implements WaitGraph {
     @Override
     public List<RowWait> rowWaits() {
         return rowWaits.values().stream()
-                .map(each -> new RowWait(each.contender().waiter(), each.holders()))
+                .map(each -> new RowWait(each.contender().waiter(), each.key(), each.holders()))
                 .toList();
     }
 

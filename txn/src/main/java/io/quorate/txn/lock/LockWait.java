@@ -240,7 +240,7 @@ public final class LockWait implements AutoCloseable {
         if (mayReport && (isEager || !isFirst)) {
             registered = true;
             List<Timestamp> circle =
-                    detector.waits(waiter, yields, holders, EDGE_MILLIS + 2 * slackMillis);
+                    detector.waits(waiter, yields, key, holders, EDGE_MILLIS + 2 * slackMillis);
             if (!circle.isEmpty()) {
                 registered = false;
                 awaitSurvivor();

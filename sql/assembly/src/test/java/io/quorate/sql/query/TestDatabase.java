@@ -162,7 +162,8 @@ final class TestDatabase {
     }
 
     private ExecutionContext context() {
-        var idle = new ClusterActivity(List.of(), new LockListing(List.of(), List.of(), null));
+        var idle =
+                new ClusterActivity(List.of(), new LockListing(List.of(), List.of(), null, null));
         return new ExecutionContext(
                 transaction.statement(),
                 new Object[0],

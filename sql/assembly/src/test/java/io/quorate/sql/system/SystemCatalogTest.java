@@ -202,7 +202,8 @@ class SystemCatalogTest {
                         "",
                         "sighup",
                         "default");
-        var idle = new ClusterActivity(List.of(), new LockListing(List.of(), List.of(), null));
+        var idle =
+                new ClusterActivity(List.of(), new LockListing(List.of(), List.of(), null, null));
         SystemContext context =
                 new SystemContext(
                         of,

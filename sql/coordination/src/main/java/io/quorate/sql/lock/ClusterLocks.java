@@ -1,6 +1,7 @@
 package io.quorate.sql.lock;
 
 import io.quorate.common.broadcast.Broadcast;
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
@@ -9,6 +10,7 @@ import io.quorate.common.env.Priority;
 import io.quorate.common.env.Slack;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.trace.Wait;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.lock.host.LockHost;
 import io.quorate.sql.lock.host.TermStart;
@@ -190,14 +192,18 @@ public final class ClusterLocks {
         List<LockListing.Lock> locks = new ArrayList<>();
         List<LockListing.Running> transactions = new ArrayList<>();
         SortedMap<Timestamp, Timestamp> assigned = new TreeMap<>();
+        SortedMap<Integer, ByteSlice> keys = new TreeMap<>();
         for (LockListing listing : listings) {
             locks.addAll(listing.locks());
             transactions.addAll(listing.transactions());
             if (listing.ids() != null) {
                 assigned.putAll(listing.ids());
             }
+            if (listing.awaitedKeys() != null) {
+                keys.putAll(listing.awaitedKeys());
+            }
         }
-        return new LockListing(locks, transactions, assigned);
+        return new LockListing(locks, transactions, assigned, keys);
     }
 
     /// Whether a session of any node runs the transaction. Waits some seconds for nodes that do not answer.
@@ -339,7 +345,11 @@ public final class ClusterLocks {
         List<LockListing.Lock> locks = new ArrayList<>(tables.client().list());
         locks.addAll(advisory.client().list());
         Map<Integer, List<Timestamp>> rowWaits = new HashMap<>();
-        waitGraph.rowWaits().forEach(wait -> rowWaits.put(wait.waiter().session(), wait.holders()));
+        SortedMap<Integer, ByteSlice> keys = new TreeMap<>();
+        for (WaitGraph.RowWait wait : waitGraph.rowWaits()) {
+            rowWaits.put(wait.waiter().session(), wait.holders());
+            keys.put(wait.waiter().session(), Wait.shortCopy(wait.key()));
+        }
         List<LockListing.Running> transactions = new ArrayList<>();
         SortedMap<Timestamp, Timestamp> assigned = new TreeMap<>();
         sessions.values()
@@ -356,7 +366,11 @@ public final class ClusterLocks {
                         transactions.add(new LockListing.Running(processId, shown, awaited));
                     }
                 });
-        return new LockListing(List.copyOf(locks), List.copyOf(transactions), assigned);
+        return new LockListing(
+                List.copyOf(locks),
+                List.copyOf(transactions),
+                assigned,
+                ClusterFeature.AWAITED_KEYS.isActive(env) ? keys : null);
     }
 
     /// A transaction that a session runs beside its own, as schema changes do, is recognized by the thread.

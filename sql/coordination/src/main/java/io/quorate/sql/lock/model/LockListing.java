@@ -1,5 +1,6 @@
 package io.quorate.sql.lock.model;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.Added;
 import io.quorate.common.codec.Fixed;
 import io.quorate.tso.api.Timestamp;
@@ -11,10 +12,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param ids of the transactions that have asked for one, by their starts. Every node sends
 ///     them; the component is nullable only because it is [Added]
+/// @param awaitedKeys the beginning of the key of the row that a session awaits, by process id; null
+///     before cluster version 8
 public record LockListing(
         List<Lock> locks,
         List<Running> transactions,
-        @Added(1) @Nullable SortedMap<Timestamp, Timestamp> ids) {
+        @Added(1) @Nullable SortedMap<Timestamp, Timestamp> ids,
+        @Added(2) @Nullable SortedMap<Integer, ByteSlice> awaitedKeys) {
     /// The id to show for the transaction with this start.
     public Timestamp idOf(Timestamp start) {
         return ids == null ? start : ids.getOrDefault(start, start);

@@ -64,6 +64,31 @@ final class SlowStatementsTest {
     }
 
     @Test
+    void theQueueOfAWaitIsTheOneThatItJoined() {
+        Connection holder = connect(1);
+        Connection first = connect(2);
+        Connection second = connect(3);
+        String update = "UPDATE t SET n = n + 1 WHERE k = 11";
+        holder.run("BEGIN; " + update);
+        Promise<String> firstUpdate = first.startBlocked(update);
+        waitFor(holder, second, update);
+        assertThat(scenario.promptly(firstUpdate)).isEmpty();
+
+        String queue = "SELECT queue_length, holder_pid" + WAITS;
+        assertThat(about(first, queue, "wait_ms > 1000")).isEqualTo("0|" + pidOf(holder));
+        assertThat(about(second, queue, "wait_ms > 1000")).isEqualTo("1|" + pidOf(holder));
+    }
+
+    @Test
+    void aRecordedPlanTellsATablesNameFromItsAlias() {
+        Connection client = connect(2);
+        client.run("CREATE TABLE \"old orders\" (n int); SELECT FROM \"old orders\" o WHERE n = 1");
+
+        assertThat(operator.query("SELECT plan FROM pg_stat_statements WHERE query ~ 'orders. o'"))
+                .contains("Seq Scan on \"old orders\" o");
+    }
+
+    @Test
     void aTimeoutNamesAHolderThatIsStillOpen() {
         Connection holder = connect(3);
         Connection waiter = connect(2);
