@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -34,11 +35,17 @@ public final class ConsoleApi implements Function<Request, Response> {
             new Login(QuorateSql.SUPERUSER, QuorateSql.DATABASE, new Proof.None());
 
     private final Supplier<@Nullable NodeMonitor> node;
-    private final Logins logins = new Logins();
+    private final Logins logins;
 
     /// @param node null while it starts
     public ConsoleApi(Supplier<@Nullable NodeMonitor> node) {
+        this(node, System::nanoTime);
+    }
+
+    /// @param nanos the clock by which logins expire
+    ConsoleApi(Supplier<@Nullable NodeMonitor> node, LongSupplier nanos) {
         this.node = node;
+        logins = new Logins(nanos);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.quorate.sql.internal.login.Proof;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The console's logins on one node, by their random tokens. They are kept in memory only.
@@ -19,19 +20,24 @@ final class Logins {
     private record Entry(Login login, long sinceNanos) {}
 
     private final LruMap<String, Entry> entries = new LruMap<>(LOGINS_MAX);
+    private final LongSupplier nanos;
+
+    Logins(LongSupplier nanos) {
+        this.nanos = nanos;
+    }
 
     /// Returns its token.
     synchronized String add(Login login) {
         byte[] secret = new byte[TOKEN_BYTES];
         new SecureRandom().nextBytes(secret);
         String token = Base64.getUrlEncoder().withoutPadding().encodeToString(secret);
-        entries.put(token, new Entry(login, System.nanoTime()));
+        entries.put(token, new Entry(login, nanos.getAsLong()));
         return token;
     }
 
     synchronized @Nullable Login find(String token) {
         Entry entry = entries.get(token);
-        return entry == null || System.nanoTime() - entry.sinceNanos() > LIFETIME.toNanos()
+        return entry == null || nanos.getAsLong() - entry.sinceNanos() > LIFETIME.toNanos()
                 ? null
                 : entry.login();
     }

@@ -37,7 +37,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -53,6 +55,9 @@ final class LoginPathTest {
     private static final String ANN = "user=ann&password=right";
     private static final String AS_NODE = "&" + ClientTlsFactory.NODE_KEY + "=true";
     private static final String SESSION = "GET /api/session HTTP/1.0\r\nHost: localhost\r\n\r\n";
+
+    /// The clock by which the console's logins expire.
+    private static final AtomicLong NANOS = new AtomicLong();
 
     @TempDir private static Path directory;
     private static Path certs;
@@ -85,7 +90,10 @@ final class LoginPathTest {
                         ServedCluster.ANY_PORT,
                         certificates,
                         ProxyProtocol.from(List.of(PROXY)),
-                        ServedCluster.site(node::monitor, ClientTls.Plaintext.ANY),
+                        new Site(
+                                new RequestGuard(List.of(), ClientTls.Plaintext.ANY),
+                                node::monitor,
+                                new ConsoleApi(node::monitor, NANOS::get)),
                         16);
         admin = connect("user=quorate&password=secret");
         run(admin, "CREATE USER ann PASSWORD 'right'");
@@ -407,18 +415,43 @@ final class LoginPathTest {
     @Test
     void theConsoleTakesAClientCertificate() throws Exception {
         setRules("hostssl all all all cert");
-        Properties files = new Properties();
-        files.setProperty("sslmode", "require");
-        files.setProperty("sslcert", directory.resolve("ann/client.crt").toString());
-        files.setProperty("sslkey", directory.resolve("ann/client.key").toString());
-        for (String user : List.of("ann", "quorate")) {
-            Socket socket =
-                    new ClientTlsFactory(files)
-                            .createSocket(
-                                    InetAddress.getLoopbackAddress(), http.address().getPort());
-            assertThat(exchange(socket, loginRequest(user, "")).status())
-                    .isEqualTo(user.equals("ann") ? 200 : 401);
-        }
+        assertThat(sendOverTls("ann", loginRequest("quorate", "")).status()).isEqualTo(401);
+        assertThat(sendOverTls(null, loginRequest("ann", "right")).status()).isEqualTo(401);
+        String request = sessionRequest(sendOverTls("ann", loginRequest("ann", "")));
+        assertThat(sendOverTls("ann", request).json().get("user").asText()).isEqualTo("ann");
+
+        assertThat(cert("--client=bob", "--client-out=" + directory.resolve("bob"))).isZero();
+        assertThat(sendOverTls("bob", request).status()).isEqualTo(401);
+        assertThat(sendOverTls(null, request).status()).isEqualTo(401);
+        assertThat(send("127.0.0.1", request).status()).isEqualTo(401);
+    }
+
+    @Test
+    void theConsoleAsksForTlsAndBothProofsWhereTheRulesDo() throws Exception {
+        setRules("hostssl all ann 127.0.0.1/32 scram-sha-256");
+        assertThat(logIn("127.0.0.1", "", "right").body()).contains("no pg_hba.conf entry");
+        String request = sessionRequest(sendOverTls(null, loginRequest("ann", "right")));
+        assertThat(sendOverTls(null, request).status()).isEqualTo(200);
+        assertThat(send("127.0.0.1", request).status()).isEqualTo(401);
+
+        setRules("hostssl all ann 127.0.0.1/32 scram-sha-256 clientcert=verify-full");
+        assertThat(sendOverTls(null, request).status()).isEqualTo(401);
+        assertThat(sendOverTls(null, loginRequest("ann", "right")).status()).isEqualTo(401);
+        assertThat(sendOverTls("ann", loginRequest("ann", "wrong")).status()).isEqualTo(401);
+        request = sessionRequest(sendOverTls("ann", loginRequest("ann", "right")));
+        assertThat(sendOverTls("ann", request).status()).isEqualTo(200);
+    }
+
+    @Test
+    void aLoginEndsAfterTwelveHoursAlthoughItIsUsed() throws Exception {
+        String request = sessionRequest(sendOverTls(null, loginRequest("ann", "right")));
+        NANOS.addAndGet(Duration.ofHours(12).minusSeconds(1).toNanos());
+        assertThat(sendOverTls(null, request).status()).isEqualTo(200);
+        NANOS.addAndGet(Duration.ofSeconds(2).toNanos());
+        assertThat(sendOverTls(null, request).status()).isEqualTo(401);
+
+        request = sessionRequest(sendOverTls(null, loginRequest("ann", "right")));
+        assertThat(sendOverTls(null, request).status()).isEqualTo(200);
     }
 
     @Test
@@ -533,6 +566,27 @@ final class LoginPathTest {
                 + body.length()
                 + "\r\n\r\n"
                 + body;
+    }
+
+    /// Returns a request that carries the token of a successful login.
+    private static String sessionRequest(Reply login) throws IOException {
+        String token = login.json().get("token").asText();
+        return SESSION.replace("Host:", "Authorization: Bearer " + token + "\r\nHost:");
+    }
+
+    /// @param holder the user whose certificate the client shows; null for none
+    private static Reply sendOverTls(@Nullable String holder, String request) throws Exception {
+        Properties files = new Properties();
+        files.setProperty("sslmode", "verify-ca");
+        files.setProperty("sslrootcert", certs.resolve("ca.crt").toString());
+        if (holder != null) {
+            files.setProperty("sslcert", directory.resolve(holder + "/client.crt").toString());
+            files.setProperty("sslkey", directory.resolve(holder + "/client.key").toString());
+        }
+        return exchange(
+                new ClientTlsFactory(files)
+                        .createSocket(InetAddress.getLoopbackAddress(), http.address().getPort()),
+                request);
     }
 
     private static Reply logIn(String source, String header, String password) throws IOException {
