@@ -15,8 +15,9 @@ final class Queries {
 
     static final String SIZES =
             """
-            SELECT database, schema_name AS schema, table_name AS "table",
-                   table_bytes AS "tableBytes", index_bytes AS "indexBytes"
+            SELECT database, schema_name AS schema, table_name AS "table", partitions,
+                   CASE WHEN partitions IS NULL THEN table_bytes ELSE partition_table_bytes END AS "tableBytes",
+                   CASE WHEN partitions IS NULL THEN index_bytes ELSE partition_index_bytes END AS "indexBytes"
             FROM quorate_internal.table_sizes
             LIMIT 5000
             """;
@@ -44,13 +45,12 @@ final class Queries {
             LIMIT 2000
             """;
 
-    /// `pg_blocking_pids` asks every node, so it is called for the listed waits only.
+    /// `pg_blocking_pids` asks every node, so it is called for the first waits only.
     static final String WAITS =
             """
-            SELECT pid, locktype, mode, relation::regclass::text AS relation,
-                   array_to_string(pg_blocking_pids(pid), ',') AS blockers
-            FROM (SELECT DISTINCT pid, locktype, mode, relation FROM pg_locks
-                  WHERE NOT granted ORDER BY pid LIMIT 50) waiting
+            SELECT pid, kind, mode, database, schema_name AS schema, relation, key,
+                   CASE WHEN place <= 50 THEN array_to_string(pg_blocking_pids(pid), ',') END AS blockers
+            FROM (SELECT *, row_number() OVER (ORDER BY pid) AS place FROM quorate_internal.awaited_locks) waiting
             """;
 
     /// The newest traces, and the one whose id is `$1`.

@@ -8,6 +8,7 @@ export class ApiError extends Error {
 }
 
 export const setToken = token => token ? sessionStorage.setItem('token', token) : sessionStorage.removeItem('token');
+export const hasToken = () => sessionStorage.getItem('token') != null;
 export const get = path => call(path, {});
 export const post = (path, body = {}) => call(path, {method: 'POST', body: JSON.stringify(body)});
 

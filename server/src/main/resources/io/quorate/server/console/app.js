@@ -1,8 +1,9 @@
 // Navigation, login and refreshing. A page is {title, load, render, actions, refreshMillis}: `load` fetches what
-// `render` shows. The address is #PAGE or #PAGE/ARGUMENT, and `load` gets the argument.
-import {ApiError, get, post, setToken} from './api.js';
+// `render` shows, and `render` also learns whether that is stale. The address is #PAGE or #PAGE/ARGUMENT. `load` gets the
+// argument, and a page's `argument` function gives the one for its link.
+import {ApiError, get, hasToken, post, setToken} from './api.js';
 import {h, patch} from './dom.js';
-import {button} from './parts.js';
+import {button, dateTime} from './parts.js';
 import bank from './bank.js';
 import events from './events.js';
 import history from './history.js';
@@ -15,8 +16,14 @@ import statements from './statements.js';
 import traces from './traces.js';
 import transactions from './transactions.js';
 
-const [header, main, form] = ['header', 'main', 'login'].map(id => document.getElementById(id));
-const shown = new Map();
+const [header, main, form, message] = ['header', 'main', 'login', 'login-error'].map(id => document.getElementById(id));
+const LATE_MILLIS = 5000;
+
+// The actions that the server has not answered yet, or whose result the page does not show yet.
+const pending = new Set();
+
+// The data that was loaded last, as {name, data, time}.
+let shown = null;
 let session = null;
 let problem = null;
 let refusal = null;
@@ -37,51 +44,60 @@ function pageName() {
 function render() {
   const name = pageName();
   const page = pages()[name];
+  const isLoaded = shown?.name === name;
   document.title = session ? `${page.title} · Quorate` : 'Quorate';
   patch(header, [
     h('div.brand', h('img', {src: 'icon.svg', alt: '', width: 20, height: 20}), 'Quorate'),
-    session && h('nav', Object.entries(pages()).map(([each, {title}]) =>
-      h('a', {href: `#${each}`, 'aria-current': each === name && 'page'}, title))),
+    session && h('nav', Object.entries(pages()).map(([each, {title, argument}]) =>
+      h('a', {href: argument ? `#${each}/${argument()}` : `#${each}`, 'aria-current': each === name && 'page'}, title))),
     session?.loggedIn && h('div.row', h('span.muted', session.user), button('button', 'logOut', '', {}, 'Log out')),
   ]);
   main.hidden = !form.hidden;
   main.classList.toggle('stale', problem != null);
   patch(main, [
-    problem && h('div.card.alert.bad', {role: 'alert'}, `Cannot refresh: ${problem}. Trying again.`),
+    problem && h('div.card.alert.bad', {role: 'alert'}, `Cannot refresh: ${problem}. Trying again.`,
+      isLoaded && ` What follows is from ${dateTime(shown.time)}.`),
     refusal && h('div.card.alert.warn', {role: 'alert'}, `Not done: ${refusal}.`),
-    shown.has(name) ? page.render(shown.get(name)) : !problem && h('p.empty', 'Loading…'),
+    isLoaded ? page.render(shown.data, problem != null) : !problem && h('p.empty', 'Loading…'),
   ]);
 }
 
 // By default once a second while the tab is visible, and less often if the page is slow to load. A cheap page is slow only
-// when it waits for a failed node, and then it matters most.
+// when it waits for a failed node, and then it matters most. It counts as stale long before its request times out.
 async function refresh() {
   clearTimeout(timer);
   const own = ++round;
   const began = performance.now();
+  const late = setTimeout(() => {
+    if (own !== round || !pages()[pageName()].isCheap) return;
+    problem ??= 'the server is slow to answer';
+    render();
+  }, LATE_MILLIS);
   try {
     session ??= await get('session');
     const name = pageName();
     const data = await pages()[name].load(location.hash.split('/')[1]);
     if (own !== round) return;
-    shown.set(name, data);
+    shown = {name, data, time: Date.now() / 1000};
     problem = null;
   } catch (error) {
     if (!(error instanceof ApiError)) throw error;
     if (own !== round) return;
     if (error.status === 401) return askForLogin();
     problem = error.message;
+  } finally {
+    clearTimeout(late);
   }
   render();
   const {isCheap, refreshMillis = 1000} = pages()[pageName()];
   const pause = isCheap ? refreshMillis : Math.min(3 * refreshMillis, Math.max(refreshMillis, 10 * (performance.now() - began)));
-  if (!document.hidden && !shown.get('bank')?.isOver) timer = setTimeout(refresh, pause);
+  if (!document.hidden && !(pageName() === 'bank' && shown?.data.isOver)) timer = setTimeout(refresh, pause);
 }
 
 function askForLogin() {
+  if (hasToken()) message.textContent = 'Your login has ended. Log in again.';
   setToken(null);
-  session = problem = null;
-  shown.clear();
+  session = problem = shown = null;
   form.hidden = false;
   render();
   form.elements.password.focus();
@@ -91,12 +107,11 @@ function navigate() {
   if (!form.hidden) return;
   refusal = null;
   render();
-  refresh();
+  return refresh();
 }
 
 form.addEventListener('submit', async event => {
   event.preventDefault();
-  const message = document.getElementById('login-error');
   const fields = Object.fromEntries(new FormData(form));
   form.elements.password.value = message.textContent = '';
   try {
@@ -110,14 +125,21 @@ form.addEventListener('submit', async event => {
 
 document.addEventListener('click', async event => {
   const {action, argument} = event.target.closest('[data-action]')?.dataset ?? {};
-  if (!action) return;
+  const key = `${action} ${argument}`;
+  if (!action || pending.has(key)) return;
   const actions = {logOut: () => post('logout').finally(() => setToken(null)), ...pages()[pageName()].actions};
   try {
-    await actions[action](argument);
-    navigate();
+    const request = actions[action](argument);
+    if (request instanceof Promise) {
+      pending.add(key);
+      await request;
+    }
+    await navigate();
   } catch (error) {
     refusal = error.message;
     render();
+  } finally {
+    pending.delete(key);
   }
 });
 

@@ -53,7 +53,8 @@ function banner(bank) {
     button('button', 'finish', '', {disabled: bank.isOver}, 'Finish and check the books'));
 }
 
-function availability(bank) {
+function availability(bank, isLive) {
+  if (!isLive) return h('p.muted', "The cluster's health is unknown.");
   const down = bank.outages.filter(outage => outage.ended == null && outage.kind in CLEAN).length;
   if (down >= bank.outagesMax) {
     return h('p.bad', h('strong', 'The majority is lost. '),
@@ -71,22 +72,24 @@ function leadership(id) {
     Array.from({length: replicas}, (_, i) => h(`span.dot.${nodeColor(id)}${i < leaders ? '' : '.hollow'}`)));
 }
 
-function nodeCard(bank, id) {
+function nodeCard(bank, id, isLive) {
   const current = bank.outages.filter(outage => outage.recovered == null);
   const own = current.find(outage => outage.node === id);
-  const state = !own ? badge('good', 'running')
+  const state = !isLive ? badge('muted', 'unknown') : !own ? badge('good', 'running')
     : own.ended == null ? badge('bad', OUTAGES[own.kind].state) : badge('warn', 'catching up');
   const disabled = own != null || current.length >= bank.outagesMax || bank.isOver;
   return h('section.card',
     h('div.title', h('div.row', h('h2', nodeName(id)), state),
       button('button', 'repair', `${id}`,
         {'aria-label': `Repair node ${id}`, disabled: !own || own.ended != null}, 'Repair now')),
-    leadership(id),
+    isLive && leadership(id),
     h('div.row', Object.entries(OUTAGES).map(([kind, {verb, hint}]) => button('button', 'disrupt', `${kind} ${id}`,
       {title: hint, 'aria-label': `${verb} ${kind in GRAY ? 'on ' : ''}node ${id}`, disabled}, verb))));
 }
 
-function render(bank) {
+function render(bank, isStale) {
+  // The page stops refreshing when the run is over.
+  const isLive = !isStale && !bank.isOver;
   const now = bank.samples.at(-1)?.time ?? 0;
   const bands = bank.outages.map(outage => ({from: outage.began, to: outage.recovered ?? now}));
   const since = bank.samples[0]?.time ?? 0;
@@ -95,8 +98,8 @@ function render(bank) {
   const seconds = value => value == null ? '–' : `${value.toFixed(1)} s`;
   return [
     banner(bank),
-    availability(bank),
-    h('div.grid.medium', Array.from({length: bank.nodes}, (_, index) => nodeCard(bank, index + 1))),
+    availability(bank, isLive),
+    h('div.grid.medium', Array.from({length: bank.nodes}, (_, index) => nodeCard(bank, index + 1, isLive))),
     h('div.grid.wide',
       card('Transfers per second', 'Outages are shaded', chart(bank.samples, TRANSFERS, count, axis)),
       card('Total of all accounts', 'As of the latest audit',

@@ -5,6 +5,10 @@ const SCANNED_KEYS_MIN = 1000;
 const KEYS_PER_ROW_MIN = 100;
 const SCAN_SHARE_MIN = 0.2;
 const QUICK_FAILURE_MILLIS = 100;
+const TABLES_NAMED_MAX = 3;
+
+// A waiter asks who holds its row twice a second, so a longer wait for one holder was not spent behind others.
+const ONE_HOLDER_MILLIS_MIN = 1000;
 
 // The parts of a run, which add up to its duration.
 export const PARTS = [
@@ -35,10 +39,10 @@ export function lockName({kind, relation, key}) {
   return key ? `the row ${key}` : ['a row', relation].filter(Boolean).join(' of ');
 }
 
-// The tables that a plan reads whole in order to filter them.
+// The tables that a plan reads whole in order to filter them, as SQL writes their names. An alias may follow a name.
 function filteredScans(plan) {
-  return (plan ?? '').split(/^\s*->/m).filter(node => node.includes('Filter: '))
-    .flatMap(node => node.match(/Seq Scan on (.+?)( {2}|$)/m)?.[1] ?? []);
+  return [...new Set((plan ?? '').split(/^\s*->/m).filter(node => node.includes('Filter: '))
+    .flatMap(node => node.match(/Seq Scan on ((?:"[^"]*")+|\S+)/)?.[1] ?? []))];
 }
 
 // The first in a queue waits for the holder alone. If that took as long as this run's wait, the holder is to blame.
@@ -50,8 +54,9 @@ function locks(run, time, runs) {
   if (run.kind === 'latch') {
     return {name: run.queue_length > 0 ? 'Hot row' : 'Lock wait', evidence: `${waited}, while earlier writes to it were replicated.`};
   }
-  const isOneHolder = 2 * (run.holder_ms ?? Infinity) >= run.wait_ms && runs.some(first =>
+  const firstWaitedAsLong = runs.some(first =>
     first.queue_length === 0 && first.key === run.key && first.holder_pid === run.holder_pid && 2 * first.wait_ms >= run.wait_ms);
+  const isOneHolder = 2 * (run.holder_ms ?? Infinity) >= run.wait_ms && (run.wait_ms >= ONE_HOLDER_MILLIS_MIN || firstWaitedAsLong);
   if (run.kind === 'row' && !isOneHolder) {
     const others = run.queue_length > 0 ? `${run.queue_length + 1} transactions` : 'other transactions';
     return {name: 'Hot row', evidence: `${waited}, behind ${others} that wanted it too.`};
@@ -62,10 +67,12 @@ function locks(run, time, runs) {
 }
 
 function fullScan(run) {
+  const tables = filteredScans(run.plan);
+  const named = tables.length > TABLES_NAMED_MAX ? [...tables.slice(0, TABLES_NAMED_MAX), 'another table'] : tables;
   return readsTooMuch(run.plan, run.keys_read, run.rows) && {
     name: 'Full scan', tone: 'tone-blue',
     evidence: `Read ${plural(run.keys_read, 'key')} for ${plural(run.rows, 'row')}. `
-      + `An index on ${filteredScans(run.plan).join(' or ')} may be missing.`,
+      + `An index on ${named.join(' or ')} may be missing.`,
   };
 }
 

@@ -18,8 +18,8 @@ function keysTable(keys) {
     key.waits + key.conflicts >= HOT_WAITS_MIN && badge('bad', 'hot row: many transactions want it'), ' ',
     key.waits < HOT_WAITS_MIN && key.longest_wait_ms >= LONG_WAIT_MILLIS && badge('warn', 'lock held for long'));
   return table([
-    {title: 'Key', kind: 'fill', cell: row => h('code', {title: row.key ?? HIDDEN_KEY}, row.key ?? `${row.table_name}/…`)},
-    {title: 'Schema', cell: key => [key.schema_name, ' ', h('span.note', key.database)]},
+    {title: 'Key', kind: 'wrap', cell: row => h('code', {title: row.key == null && HIDDEN_KEY}, row.key ?? `${row.table_name}/…`)},
+    {title: 'Schema', kind: 'name', cell: key => [key.schema_name, ' ', h('span.note', key.database)]},
     {title: 'Pattern', cell: pattern},
     {title: 'Waits', kind: 'number', cell: key => count(key.waits)},
     {title: 'Conflicts', kind: 'number', cell: key => count(key.conflicts)},
@@ -34,7 +34,7 @@ function tablesTable(rows) {
     return {title, kind: 'number', cell: row => row[key] > 0 && [count(row[key]), meter(row[key] / most)]};
   };
   return table([
-    {title: 'Table or index', kind: 'fill', cell: row => row.index_name ? h('span.muted.nested', row.index_name) : h('span', tableName(row))},
+    {title: 'Table or index', kind: 'wrap', cell: row => row.index_name ? h('span.muted.nested', row.index_name) : h('span', tableName(row))},
     counter('Full scans', 'seq_scans'), counter('Rows scanned', 'seq_rows'), counter('Index scans', 'index_scans'),
     counter('Inserts', 'inserts'), counter('Updates', 'updates'), counter('Deletes', 'deletes'),
   ], rows);
@@ -43,6 +43,19 @@ function tablesTable(rows) {
 function rangeName({table_name, key_range, first_key, last_key}) {
   if (first_key == null || last_key == null) return `${table_name}, range ${key_range}`;
   return first_key === last_key ? first_key : `${first_key} … ${last_key}`;
+}
+
+// Both keys usually begin with one table and index. That part is shown once, and is shortened before the values are.
+function rangeLabel(range) {
+  const {table_name, first_key, last_key} = range;
+  const name = rangeName(range);
+  const valuesAt = first_key?.indexOf('/', table_name.length) ?? -1;
+  const head = valuesAt < 0 ? first_key ?? table_name : first_key.slice(0, valuesAt);
+  const isShared = first_key != null && first_key !== last_key && last_key?.startsWith(`${head}/`);
+  const text = isShared ? `${first_key} … ${last_key.slice(head.length + 1)}` : name;
+  const length = text.startsWith(head) ? head.length : 0;
+  return h('code', {title: `${name} in ${range.database}.${range.schema_name}.${table_name}`},
+    h('span', text.slice(0, length)), h('span', text.slice(length)));
 }
 
 // A row for each range of keys, and a column for each step since the first request.
@@ -57,14 +70,11 @@ function heatMap({since, until, step}, ranges) {
     title: `${dateTime(time)}: ${decimal(requests / step)} requests per second`,
   });
   return h('div.heat',
-    rows.map(row => {
-      const keys = rangeName(row);
-      return [
-        h('code', {title: `${keys} in ${row.database}.${row.schema_name}.${row.table_name}`}, keys),
-        h('div.cells', times.map(time => cell(time, row.cells.get(time)))),
-        h('span.note.number', count(row.requests)),
-      ];
-    }),
+    rows.map(row => [
+      rangeLabel(row),
+      h('div.cells', times.map(time => cell(time, row.cells.get(time)))),
+      h('span.note.number', count(row.requests)),
+    ]),
     h('div.toolbar.note', h('span', dateTime(first)),
       h('span.row', '0', h('span.scale'), `${decimal(most / step)} per second`), h('span', dateTime(until))));
 }

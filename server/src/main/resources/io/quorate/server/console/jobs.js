@@ -9,9 +9,9 @@ const isRunning = job => job.status === 'running' || job.status === 'canceling';
 const COLUMNS = [
   {title: 'Job', cell: job => job.id},
   {title: 'Kind', cell: job => job.kind},
-  {title: 'Description', kind: 'wrap', cell: job => h('span', job.description)},
-  {title: 'Database', cell: job => job.database},
-  {title: 'User', cell: job => job.user},
+  {title: 'Description', kind: 'name', cell: job => h('span', job.description)},
+  {title: 'Database', kind: 'name', cell: job => job.database},
+  {title: 'User', kind: 'name', cell: job => job.user},
   {title: 'Coordinator', cell: job => nodeName(job.coordinator)},
   {title: 'Status', cell: job => badge(TONES[job.status], job.status)},
   {title: 'Duration', kind: 'number', cell: job => duration(job.seconds)},
@@ -21,13 +21,14 @@ function render(jobs) {
   const running = jobs.filter(isRunning);
   const ended = jobs.filter(job => !isRunning(job));
   return [
-    card('Running jobs', running.length > 0 && ['Cancel runs ', h('code', 'CANCEL JOB id')],
+    card('Running jobs', 'From the nodes that answer',
       running.length === 0 ? empty('No job is running.') : table([
         ...COLUMNS,
         {title: 'Progress', kind: 'number', cell: ({percent}) => percent != null && [`${percent} %`, meter(percent / 100)]},
         {title: 'Time left', kind: 'number', cell: job => duration(job.secondsLeft)},
         {title: 'Action', cell: job => job.status === 'running' && button('button', 'cancel', job.id, {}, 'Cancel')},
-      ], running, job => job.phase && h('span.note', job.phase, job.nodes && ` on nodes ${job.nodes}`))),
+      ], running, job => job.phase && h('span.note', job.phase, job.nodes && ` on nodes ${job.nodes}`,
+        job.phase.startsWith('waiting for the open transactions') && ['. ', h('a', {href: '#transactions'}, 'Show them')]))),
     card('Recent jobs', 'From the nodes that answer, since their start',
       ended.length === 0 ? empty('No job has ended yet.') : table([
         ...COLUMNS,

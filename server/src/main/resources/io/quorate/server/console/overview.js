@@ -28,16 +28,23 @@ async function load() {
 
 const alarming = (tone, number) => h(number > 0 ? `span.${tone}` : 'span', count(number));
 
-function render({node, health, nodes, links, recoveryPoint}) {
+function banner(node, health, isStale) {
+  return isStale
+    ? h('section.card.banner.muted', {role: 'status'},
+      h('div', h('h1', "The cluster's health is unknown"), h('p', `Node ${node} does not report it. The console of another node may.`)))
+    : h(`section.card.banner.${TONES[health.level]}`, {role: 'status'},
+      h('div', h('h1', health.headline), h('p', health.details.join(' '))),
+      h('span.note', `as seen by node ${node}`));
+}
+
+function render({node, health, nodes, links, recoveryPoint}, isStale) {
   const recent = points.slice(-5);
   const rate = key => recent.length ? sum(recent, point => point[key]) / recent.length : null;
   const busy = recent.findLast(point => point.statements > 0);
   const until = points.at(-1)?.time ?? Date.now() / 1000;
   const axis = {since: Math.max(until - SECONDS_MAX, Math.min(until - 60, points[0]?.time ?? until)), until};
   return [
-    h(`section.card.banner.${TONES[health.level]}`, {role: 'status'},
-      h('div', h('h1', health.headline), h('p', health.details.join(' '))),
-      h('span.note', `as seen by node ${node}`)),
+    banner(node, health, isStale),
     tiles([
       ['Statements per second', decimal(rate('statements'))],
       ['Median latency', duration(busy?.p50)],
@@ -54,7 +61,7 @@ function render({node, health, nodes, links, recoveryPoint}) {
       card('Statement latency, logarithmic', null, chart(points, LATENCY, duration, {...axis, topMin: 1e-3, logarithmic: true}))),
     card('Nodes', 'Replicas and leaders include the timestamp oracle', table([
       {title: 'Node', cell: each => nodeName(each.id)},
-      {title: 'Status', cell: nodeState},
+      {title: 'Status', cell: each => nodeState(each, isStale)},
       nodes.some(each => each.address) && {title: 'Address', cell: each => each.address},
       nodes.some(each => each.zone) && {title: 'Zone', cell: each => each.zone},
       {title: 'Statements/s', kind: 'number', cell: each => count(each.statements)},

@@ -35,12 +35,13 @@ export const legend = items => h('span.row.legend', items.map(({label, tone}) =>
 export const nodeColor = id => `node-${id % 7}`;
 export const nodeName = id => h('span', h(`span.dot.${nodeColor(id)}`), `Node ${id}`);
 export const fact = (label, value) => h('div', h('div.note', label), h('div.figure', value));
-export const tiles = pairs => h('div.grid', pairs.map(([label, value]) => h('div.card', fact(label, value))));
+export const tiles = pairs => h('div.grid.tiles', pairs.map(([label, value]) => h('div.card', fact(label, value))));
 export const meter = share => h('span.meter', h('span', {style: `width: ${Math.round(100 * share)}%`}));
 export const card = (title, note, ...content) =>
   h('section.card', h('div.title', h('h2', title), h('div.note', note)), content);
 
-export function nodeState(node) {
+export function nodeState(node, isStale) {
+  if (isStale) return badge('muted', 'unknown');
   if (node.liveness.startsWith('drain')) return badge('warn', node.liveness);
   if (node.liveness !== 'live') return badge('bad', node.liveness);
   return node.state === 'active' ? badge('good', 'live') : badge('warn', node.state);

@@ -6,6 +6,9 @@ import {
 
 const ROWS_MAX = 200;
 const STRIP_MAX = 60;
+
+// The server's limit on the rows of regions and tables.
+const LOADED_MAX = 5000;
 const SIZES_MILLIS = 10000;
 const expanded = expander();
 const keyOf = row => JSON.stringify([row.database, row.schema, row.table]);
@@ -36,7 +39,7 @@ async function load() {
     if (error.status !== 503) throw error;
     return error;
   })]);
-  return rows instanceof ApiError ? {nodes, problem: rows.message} : {nodes, tables: byTable(rows)};
+  return rows instanceof ApiError ? {nodes, problem: rows.message} : {nodes, tables: byTable(rows), isCut: rows.length >= LOADED_MAX};
 }
 
 function byTable(rows) {
@@ -46,9 +49,9 @@ function byTable(rows) {
     .sort((a, b) => (a.table == null) - (b.table == null) || a.key.localeCompare(b.key));
 }
 
-function nodeCard(node) {
+function nodeCard(node, isStale) {
   return h('section.card',
-    h('div.title', h('div.row', h('h2', nodeName(node.id)), nodeState(node)),
+    h('div.title', h('div.row', h('h2', nodeName(node.id)), nodeState(node, isStale)),
       h('span.note', [node.address, node.zone].filter(Boolean).join(' · '))),
     h('div.facts',
       fact('Replicas', count(node.replicas)),
@@ -58,7 +61,11 @@ function nodeCard(node) {
 
 function tableName(each) {
   if (each.table == null) return h('span.muted', 'Regions without a table');
-  return [each.schema === 'public' ? each.table : `${each.schema}.${each.table}`, ' ', h('span.note', each.database)];
+  const partitions = sizes.get(each.key)?.partitions;
+  return [
+    each.schema === 'public' ? each.table : `${each.schema}.${each.table}`, ' ',
+    h('span.note', each.database, partitions != null && `, sizes of its ${plural(partitions, 'partition')}`),
+  ];
 }
 
 // A table's group and preferred zone. Some of its indexes may be outside the group.
@@ -75,7 +82,8 @@ function strip(regions) {
     regions.length > STRIP_MAX && '…');
 }
 
-function condition(regions, nodes) {
+function condition(regions, nodes, isStale) {
+  if (isStale) return badge('muted', 'unknown');
   const live = new Set(nodes.filter(node => ['live', 'draining', 'drained'].includes(node.liveness)).map(node => node.id));
   const leaderless = regions.filter(region => region.leader == null).length;
   const short = regions.filter(region => region.replicas.some(id => !live.has(id))).length;
@@ -89,7 +97,7 @@ function regionTable(regions, nodes) {
     h(`span.dot.${nodeColor(id)}${region.leader === id ? '' : '.hollow'}`), region.leader === id ? 'leader' : 'follower');
   return [table([
     {title: 'Region', cell: region => region.region},
-    {title: 'First key', kind: 'fill', cell: region => h('code', region.start_key ?? '–')},
+    {title: 'First key', kind: 'wrap', cell: region => h('code', region.start_key ?? '–')},
     ...(regions.some(region => region.group != null)
       ? [{title: 'Slice', cell: region => h('code', region.slice ?? '–')}] : []),
     ...nodes.map(({id}) => ({title: `Node ${id}`, cell: region => replica(region, id)})),
@@ -99,7 +107,7 @@ function regionTable(regions, nodes) {
   ], regions.slice(0, ROWS_MAX)), regions.length > ROWS_MAX && empty('SHOW REGIONS lists the rest.')];
 }
 
-function tablesTable(tables, nodes) {
+function tablesTable(tables, nodes, isStale) {
   const busiest = Math.max(1, ...tables.map(each => each.requests));
   const cutoff = tables.map(each => each.requests).sort((a, b) => b - a)[ROWS_MAX] ?? -1;
   const listed = new Set([...tables.filter(each => each.requests > cutoff), ...tables].slice(0, 2 * ROWS_MAX));
@@ -108,11 +116,11 @@ function tablesTable(tables, nodes) {
     h('span.muted', ` / ${regions.filter(region => region.replicas.includes(id)).length}`),
   ];
   return [table([
-    {title: 'Table', cell: each => expanded.button(each.key, tableName(each))},
+    {title: 'Table', kind: 'name', cell: each => expanded.button(each.key, tableName(each))},
     {title: 'Regions, by leader', cell: each => strip(each.regions)},
     ...(tables.some(each => each.regions.some(region => region.group != null || region.zone != null))
-      ? [{title: 'Placement', cell: each => placement(each.regions)}] : []),
-    {title: 'Status', cell: each => h('span', condition(each.regions, nodes), ' ',
+      ? [{title: 'Placement', kind: 'name', cell: each => placement(each.regions)}] : []),
+    {title: 'Status', kind: 'badges', cell: each => h('span', condition(each.regions, nodes, isStale), ' ',
       each.regions.some(region => region.tables > 1) && badge('muted', 'shares a region'))},
     ...nodes.map(({id}) => ({title: nodeName(id), kind: 'number', cell: each => onNode(each.regions, id)})),
     {title: 'Table size', kind: 'number', cell: each => bytes(sizes.get(each.key)?.tableBytes)},
@@ -122,13 +130,14 @@ function tablesTable(tables, nodes) {
   tables.length > listed.size && empty(`${plural(tables.length - listed.size, 'quieter table')} left out.`)];
 }
 
-function render({nodes, tables, problem}) {
+function render({nodes, tables, isCut, problem}, isStale) {
   return [
-    h('div.grid.medium', nodes.map(nodeCard)),
+    h('div.grid.medium', nodes.map(node => nodeCard(node, isStale))),
     card('Regions by table',
       'Leaders / replicas per node. Load is that of whole regions, which may also hold other tables or the catalog.',
       sizesProblem && h('p.note', `The sizes cannot be read: ${sizesProblem}.`),
-      problem ? empty(`The regions cannot be listed: ${problem}.`) : tablesTable(tables, nodes)),
+      isCut && h('p.warn', `Only the first ${count(LOADED_MAX)} rows of quorate_internal.table_regions are counted here.`),
+      problem ? empty(`The regions cannot be listed: ${problem}.`) : tablesTable(tables, nodes, isStale)),
   ];
 }
 

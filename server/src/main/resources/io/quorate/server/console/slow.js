@@ -13,7 +13,7 @@ function longestWait(run) {
   return [
     h('h2', `The longest wait, for ${lockName(run)}`),
     h('div.facts',
-      fact('Waited', millis(run.wait_ms)), fact('Others in the queue', count(run.queue_length)),
+      fact('Waited', millis(run.wait_ms)), fact('Others that waited already', count(run.queue_length)),
       fact("Holder's session", run.holder_pid ?? '–'), fact("Holder's user", run.holder_user ?? '–'),
       fact("Holder's transaction", millis(run.holder_ms))),
     run.holder_query && [h('div.note', "Holder's statements"), h('pre', run.holder_query)],
@@ -65,7 +65,7 @@ function render({slowest, latest, errors}) {
       {title: 'SQLSTATE', cell: error => badge('bad', error.sqlstate)},
       {title: 'Condition', cell: error => error.error},
       {title: 'Statement', kind: 'fill', cell: ({query}) => h('code', {title: query}, query)},
-      {title: 'User', cell: error => error.user_name},
+      {title: 'User', kind: 'name', cell: error => error.user_name},
       {title: 'Times', kind: 'number', cell: error => count(error.runs)},
     ], errors)),
     latest.length > 0 && card('The latest slow or failed runs', 'Newest first', runsTable(explained(latest))),

@@ -94,8 +94,8 @@ function render({traces, trace, wanted, spans}) {
       traces.length === 0 ? empty('No transaction has been traced yet.') : table([
         {title: 'Started', cell: each => h('a', {href: `#traces/${each.trace_id}`, 'aria-current': each === trace && 'true'}, dateTime(each.time))},
         {title: 'First statement', kind: 'fill', cell: ({query}) => h('code', {title: query}, query)},
-        {title: 'User', cell: each => each.user_name},
-        {title: 'Database', cell: each => each.database_name},
+        {title: 'User', kind: 'name', cell: each => each.user_name},
+        {title: 'Database', kind: 'name', cell: each => each.database_name},
         {title: 'Gateway', cell: each => nodeName(each.node)},
         {title: 'Spans', kind: 'number', cell: each => count(each.spans)},
         {title: 'Duration', kind: 'number', cell: each => millis(each.duration_ms)},

@@ -15,14 +15,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The console of the bank demo serves every page of a node's console.
+/// The console of the bank demo serves every page of a node's console, and takes each request once.
 @Timeout(400)
 @LongTier
 final class BankConsoleTest {
     private static final String JSON = "Content-Type: application/json";
 
     @Test
-    void requestsOfTheOtherPagesReachANode(@TempDir Path directory) throws Exception {
+    void otherPagesReachANodeAndADoubleClickKillsOnce(@TempDir Path directory) throws Exception {
         int port = FreePorts.take(1).getFirst();
         PipedReader printed = new PipedReader(1 << 20);
         PrintWriter out = new PrintWriter(new PipedWriter(printed));
@@ -55,9 +55,28 @@ final class BankConsoleTest {
             }
             assertThat(answer(port, "POST /api/cancel-job", "{\"id\": 77}").body())
                     .contains("job 77");
+            killByDoubleClick(port);
         } finally {
             ServedCluster.send(port, "POST /api/bank/finish", "{}", JSON);
             demo.get();
+        }
+    }
+
+    private static void killByDoubleClick(int port) throws Exception {
+        try (Browser browser = new Browser()) {
+            browser.open("http://127.0.0.1:" + port);
+            browser.await("accounts hold");
+            browser.doubleClick("//button[@aria-label='Kill node 3']");
+            browser.await("does not hear from it");
+            assertThat(browser.await("killed")).doesNotContain("Not done");
+            assertThat(
+                            browser.evaluate(
+                                            "performance.getEntriesByName(location.origin + '/api/bank/outage').length")
+                                    .asInt())
+                    .isOne();
+            browser.screenshot("double-click");
+            browser.click("//button[@aria-label='Repair node 3']");
+            assertThat(browser.errors()).isEmpty();
         }
     }
 

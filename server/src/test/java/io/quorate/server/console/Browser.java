@@ -86,6 +86,20 @@ final class Browser implements AutoCloseable {
         post(find(xpath) + "/click", Map.of());
     }
 
+    /// Clicks twice in the middle of an element, without a pause.
+    void doubleClick(String xpath) throws IOException, InterruptedException {
+        JsonNode element = post("/element", Map.of("using", "xpath", "value", xpath));
+        Map<String, Object> down = Map.of("type", "pointerDown", "button", 0);
+        Map<String, Object> up = Map.of("type", "pointerUp", "button", 0);
+        moveMouse(
+                List.of(
+                        Map.of("type", "pointerMove", "origin", element, "x", 0, "y", 0),
+                        down,
+                        up,
+                        down,
+                        up));
+    }
+
     void type(String xpath, String text) throws IOException, InterruptedException {
         post(find(xpath) + "/value", Map.of("text", text));
     }
@@ -99,6 +113,11 @@ final class Browser implements AutoCloseable {
                         Map.of("type", "pointerDown", "button", 0),
                         Map.of("type", "pointerMove", "origin", element, "x", pixels, "y", 0),
                         Map.of("type", "pointerUp", "button", 0));
+        moveMouse(steps);
+    }
+
+    private void moveMouse(List<Map<String, Object>> steps)
+            throws IOException, InterruptedException {
         post(
                 "/actions",
                 Map.of(
@@ -152,7 +171,7 @@ final class Browser implements AutoCloseable {
                                 "--no-first-run",
                                 "--no-proxy-server",
                                 "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
-                                "--window-size=1200,1250"));
+                                "--window-size=1280,1250"));
         if (System.getProperty("user.name").equals("root")) {
             flags.add("--no-sandbox");
         }

@@ -417,6 +417,34 @@ final class MonitoringTest {
     }
 
     @Test
+    void aPartitionedTableHasTheSizeOfItsPartitions() throws SQLException, IOException {
+        run(
+                first,
+                "CREATE TABLE whole (id int PRIMARY KEY, v text) PARTITION BY RANGE (id)",
+                "CREATE TABLE low PARTITION OF whole FOR VALUES FROM (0) TO (500)",
+                "CREATE TABLE rest PARTITION OF whole DEFAULT PARTITION BY RANGE (id)",
+                "CREATE TABLE high PARTITION OF rest DEFAULT",
+                "CREATE INDEX ON whole (v)",
+                "INSERT INTO whole SELECT i, md5(i::text) FROM generate_series(1, 1000) i");
+        Map<String, JsonNode> sizes = new HashMap<>();
+        cluster.get("/api/sizes", superuser)
+                .json()
+                .forEach(row -> sizes.put(row.get("table").asText(), row));
+        for (String size : List.of("tableBytes", "indexBytes")) {
+            assertThat(sizes.get("whole").get(size).asLong())
+                    .isPositive()
+                    .isEqualTo(
+                            sizes.get("low").get(size).asLong()
+                                    + sizes.get("high").get(size).asLong());
+        }
+        assertThat(
+                        run(
+                                first,
+                                "SELECT table_bytes, partitions, partition_table_bytes > 0 FROM quorate_internal.table_sizes WHERE table_name = 'whole'"))
+                .containsExactly("0|3|t");
+    }
+
+    @Test
     void readinessFailsBeforeADrainTouchesClients() throws SQLException, IOException {
         run(second, "ALTER NODE 1 DRAIN DELAY 100000");
         try (Connection late = cluster.connect(0, "quorate", "secret")) {
@@ -466,6 +494,7 @@ final class MonitoringTest {
         waiter.get();
 
         assertThat(page.at("/waits/0/blockers").asText()).isEqualTo(blocker);
+        assertThat(page.at("/waits/0/key").asText()).isEqualTo("t/9");
         assertThat(page.at("/sessions/0/state").asText()).isEqualTo("idle in transaction");
     }
 

@@ -77,6 +77,14 @@ final class ServedCluster implements AutoCloseable {
         return DriverManager.getConnection(url(node), user, password);
     }
 
+    /// Connects as the superuser, while that needs no password.
+    Connection connect(int node, String database) throws SQLException {
+        return DriverManager.getConnection(
+                "jdbc:postgresql://127.0.0.1:" + sqlPorts.get(node) + "/" + database,
+                "quorate",
+                "");
+    }
+
     /// The rows of the last statement, each as its values joined by `|`.
     static List<String> run(Connection connection, String... statements) throws SQLException {
         List<String> rows = new ArrayList<>();
