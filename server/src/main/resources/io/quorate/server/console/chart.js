@@ -129,12 +129,9 @@ function valueRange({points, series, topMin, logarithmic}) {
   return [10 ** Math.min(high - 2, Math.floor(Math.log10(Math.min(...values)))), 10 ** high];
 }
 
-// A format that rounds to whole numbers would repeat its labels, so the ticks between those get none.
-function axisLabels(values, format) {
-  const labels = values.map(format);
-  const repeats = labels.some((label, i) => label !== '' && label === labels[i - 1]);
-  return repeats ? labels.map((label, i) => Number.isInteger(values[i]) ? label : '') : labels;
-}
+// A format that rounds to whole numbers would mislabel the ticks between those, so they get no label.
+const axisLabels = (values, format) =>
+  values.map(value => !Number.isInteger(value) && format(value) === format(Math.round(value)) ? '' : format(value));
 
 const decades = (low, high) => Array.from({length: Math.round(Math.log10(high / low)) + 1}, (_, i) => low * 10 ** i);
 

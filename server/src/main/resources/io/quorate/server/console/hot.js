@@ -35,7 +35,7 @@ function tablesTable(rows) {
   };
   return table([
     {title: 'Table or index', kind: 'wrap', cell: row => row.index_name ? h('span.muted.nested', row.index_name) : h('span', tableName(row))},
-    counter('Full scans', 'seq_scans'), counter('Rows scanned', 'seq_rows'), counter('Index scans', 'index_scans'),
+    counter('Full scans', 'seq_scans'), counter('Rows scanned, estimated', 'seq_rows'), counter('Index scans', 'index_scans'),
     counter('Inserts', 'inserts'), counter('Updates', 'updates'), counter('Deletes', 'deletes'),
   ], rows);
 }
@@ -85,7 +85,7 @@ function render({period, tables, keys, ranges}) {
       keys.length === 0 ? empty('No key was contended in this period.') : keysTable(keys)),
     card('Requests by key range', 'Estimated from samples, with the total of each range on the right',
       ranges.length === 0 ? empty('No request was sampled in this period.') : heatMap(period, ranges)),
-    card('Load by table and index', 'Many full scans of a large table suggest a missing index',
+    card('Load by table and index', 'Many full scans of a large table suggest a missing index. Rows are estimated from the last ANALYZE',
       tables.length === 0 ? empty('No table was used in this period.') : tablesTable(tables)),
   ];
 }

@@ -97,7 +97,7 @@ final class StatesBrowserTest {
         }
         open("hot");
         browser.await(NAME + "/4000007");
-        browser.find("//div[@class='heat']/code[span[2][.='/4000007']]");
+        browser.find("//div[@class='heat']/code[span[1][.='" + NAME + "']]");
         assertNothingIsCutOff("long-key");
     }
 
