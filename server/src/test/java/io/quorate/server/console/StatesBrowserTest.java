@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -198,25 +198,28 @@ final class StatesBrowserTest {
     @Test
     void healthIsUnknownWhileTheServerIsSilentOrGone() throws Exception {
         Site site = ServedCluster.site(cluster.node(0)::monitor, Plaintext.ANY);
-        ReentrantLock frozen = new ReentrantLock();
+        ReentrantReadWriteLock frozen = new ReentrantReadWriteLock();
         try (HttpListener http =
                 new HttpListener(
                         ServedCluster.ANY_PORT,
                         null,
                         request -> {
-                            frozen.lock();
-                            frozen.unlock();
-                            return site.apply(request);
+                            frozen.readLock().lock();
+                            try {
+                                return site.apply(request);
+                            } finally {
+                                frozen.readLock().unlock();
+                            }
                         })) {
             browser.open("http://127.0.0.1:" + http.address().getPort());
             browser.await("The cluster is healthy");
-            frozen.lock();
+            frozen.writeLock().lock();
             try {
                 assertThat(browser.await("health is unknown"))
                         .contains("slow to answer")
                         .doesNotContain("healthy");
             } finally {
-                frozen.unlock();
+                frozen.writeLock().unlock();
             }
             browser.await("The cluster is healthy");
         }
