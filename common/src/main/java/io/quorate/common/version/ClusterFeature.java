@@ -36,6 +36,7 @@ public enum ClusterFeature {
     BACKUP_PAGES(8, "a backup request that a replica answers with compressed pages"),
     INDEX_DROP_JOBS(8, "a job that drops an index"),
     AWAITED_KEYS(8, "a list of locks with the keys of the awaited rows"),
+    REGISTERED_EXTENSIONS(8, "a registered extension"),
     ;
 
     private final int since;

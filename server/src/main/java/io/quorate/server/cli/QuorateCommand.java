@@ -3,6 +3,7 @@ package io.quorate.server.cli;
 import io.quorate.common.env.Turns;
 import io.quorate.server.cli.admin.DecommissionCommand;
 import io.quorate.server.cli.admin.DrainCommand;
+import io.quorate.server.cli.admin.ExtensionCommand;
 import io.quorate.server.cli.admin.MigrateCommand;
 import io.quorate.server.cli.admin.StandbyCommand;
 import io.quorate.server.cli.admin.StatusCommand;
@@ -30,6 +31,7 @@ import picocli.CommandLine.Command;
             StatusCommand.class,
             DrainCommand.class,
             DecommissionCommand.class,
+            ExtensionCommand.class,
             BackupCommand.class,
             RestoreCommand.class,
             RecoverCommand.class,

@@ -24,6 +24,7 @@ public enum Prerequisite {
     PGTAP,
     PG_ACTIVITY,
     PG_CRON,
+    PG_PARTMAN,
     CHECK_POSTGRES,
     POSTGRES_EXPORTER,
     NODE,

@@ -110,6 +110,23 @@ public final class PostgresServer implements AutoCloseable {
         return server;
     }
 
+    /// Starts a copy of Debian's installed PostgreSQL, whose [#extensionFolder] can take more files.
+    /// The views of available extensions would not list those of `extension_destdir`.
+    static PostgresServer startWithOwnExtensions() throws IOException, InterruptedException {
+        PostgresServer original = create(REFERENCE, "quorate");
+        Path folder = original.folder;
+        String programs = "/usr/lib/postgresql/15";
+        runAsOwner(
+                "cp", "-RL", "--parents", programs, "/usr/share/postgresql/15", folder.toString());
+        PostgresServer server = new PostgresServer(folder, Path.of(folder + programs, "bin"));
+        server.control("start");
+        return server;
+    }
+
+    Path extensionFolder() {
+        return folder.resolve("usr/share/postgresql/15/extension");
+    }
+
     private static PostgresServer create(int major, String superuser)
             throws IOException, InterruptedException {
         Path programs = Prerequisite.postgres(major).require();

@@ -2,6 +2,9 @@ package io.quorate.sql.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.sql.parse.Parser;
+import io.quorate.sql.parse.ast.ObjectStatement;
+import io.quorate.sql.parse.ast.Option;
 import io.quorate.sql.script.SessionScript;
 import io.quorate.testing.DefaultTier;
 import java.io.IOException;
@@ -15,11 +18,12 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 /// With `-Dquorate.record=a,b`, runs the session scripts `a.txt` and `b.txt` on PostgreSQL and writes its
 /// answer under each statement that has no `----` yet. Existing answers stay. A script that begins with
 /// `# PostgreSQL 18` or `# Database: POSTGRES_VERSION 18` runs on that version, and one that begins with `# pg_cron`
-/// has that extension available.
+/// has that extension available. The files of an ADMIN REGISTER EXTENSION that succeeds are written for PostgreSQL.
 @EnabledIfSystemProperty(named = "quorate.record", matches = ".+")
 @DefaultTier
 class ScriptRecordingTest {
     private static final String AS_18 = "# Database: POSTGRES_VERSION 18";
+    private static final String REGISTER = "ADMIN REGISTER EXTENSION";
 
     @Test
     void recordsMissingAnswers() throws IOException, InterruptedException {
@@ -30,6 +34,9 @@ class ScriptRecordingTest {
                             connect(server, Files.readAllLines(script).getFirst())) {
                 List<String> blocks = new ArrayList<>();
                 for (String block : SessionScript.read(script).blocks()) {
+                    if (block.startsWith(REGISTER) && block.endsWith(REGISTER)) {
+                        writeExtension(block.split("\n----", 2)[0], server.extensionFolder());
+                    }
                     blocks.add(block.startsWith("#") ? block : answered(block, postgres));
                 }
                 Files.writeString(script, String.join("\n\n", blocks) + "\n");
@@ -37,10 +44,20 @@ class ScriptRecordingTest {
         }
     }
 
+    private static void writeExtension(String sql, Path folder) throws IOException {
+        for (Option file :
+                ((ObjectStatement.RegisterExtension) Parser.parseStatement(sql)).files()) {
+            Files.writeString(folder.resolve(file.name()), file.text());
+        }
+    }
+
     private static PostgresServer serverFor(Path script) throws IOException, InterruptedException {
         String text = Files.readString(script);
         if (text.startsWith("# pg_cron")) {
             return PostgresServer.startWithCron();
+        }
+        if (text.contains(REGISTER)) {
+            return PostgresServer.startWithOwnExtensions();
         }
         boolean isNewer = text.startsWith("# PostgreSQL 18") || text.startsWith(AS_18);
         return PostgresServer.start(isNewer ? 18 : PostgresServer.REFERENCE);

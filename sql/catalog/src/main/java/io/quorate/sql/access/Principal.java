@@ -28,12 +28,15 @@ public final class Principal {
     private final long sessionUser;
     private final Set<Attribute> attributes;
     private final boolean isSuperuser;
+    private final boolean isInScript;
 
     /// The roles whose privileges it has, itself first.
     private final Set<Long> inherited;
 
     /// @param sessionUser what SESSION_USER means to it
-    public Principal(Schema schema, long oid, long sessionUser) {
+    /// @param isInScript whether it runs the script of an extension
+    public Principal(Schema schema, long oid, long sessionUser, boolean isInScript) {
+        this.isInScript = isInScript;
         this.schema = schema;
         this.oid = oid;
         this.sessionUser = sessionUser;
@@ -44,7 +47,7 @@ public final class Principal {
     }
 
     public static Principal of(Schema schema, long oid) {
-        return new Principal(schema, oid, oid);
+        return new Principal(schema, oid, oid, false);
     }
 
     /// The session that reads a system view.
@@ -79,6 +82,16 @@ public final class Principal {
 
     public boolean isSuperuser() {
         return isSuperuser;
+    }
+
+    public boolean isInScript() {
+        return isInScript;
+    }
+
+    /// Whether it is a superuser in an extension's script, and the owner of some code is not. The
+    /// script's search path has schemas in which that owner may have overloaded any name.
+    public boolean distrusts(long owner) {
+        return isInScript && isSuperuser && !of(schema, owner).isSuperuser;
     }
 
     /// Attributes are not inherited; a superuser has all.

@@ -2,7 +2,6 @@ package io.quorate.sql.access;
 
 import io.quorate.common.check.Check;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.NamespaceDescriptor;
@@ -342,28 +341,11 @@ public final class StatementPrivileges {
                     requireMaintainer(tuning.table());
                 }
             }
-            case ObjectStatement.UpdateExtension _ -> {
-                // It changes nothing.
+            case ObjectStatement.CreateExtension _, ObjectStatement.UpdateExtension _ -> {
+                // The control file of each version decides.
             }
-            case ObjectStatement.CreateExtension create -> {
-                String name = create.name().text();
-                AvailableExtension available = AvailableExtension.named(name);
-                if (schema.database().extension(name) == null
-                        && available != null
-                        && available.needsSuperuser()
-                        && !principal.isSuperuser()) {
-                    throw Principal.refusal(
-                                    "permission denied to create extension \"" + name + "\"")
-                            .withHint("Must be superuser to create this extension.");
-                }
-                if (schema.database().extension(name) == null
-                        && !principal.has(Right.CREATE, database())) {
-                    throw Principal.refusal(
-                                    "permission denied to create extension \"" + name + "\"")
-                            .withHint(
-                                    "Must have CREATE privilege on current database to create this extension.");
-                }
-            }
+            case ObjectStatement.RegisterExtension _ ->
+                    throw superuserOnly("register or unregister an extension");
             default -> throw superuserOnly("run this statement");
         }
     }

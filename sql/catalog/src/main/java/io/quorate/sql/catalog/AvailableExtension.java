@@ -1,6 +1,5 @@
 package io.quorate.sql.catalog;
 
-import io.quorate.common.check.Check;
 import io.quorate.sql.function.Routine;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.type.ExtensionTypes;
@@ -16,7 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What CREATE EXTENSION can install. Their functions are built in; installing makes them callable.
+/// The extensions that need no registration. Their functions are built in; installing makes them callable.
 public enum AvailableExtension {
     /// Only so that dumps and migrations that name it run: functions and DO are not supported.
     PLPGSQL("plpgsql", "1.0", "PL/pgSQL procedural language", Set.of()),
@@ -431,10 +430,11 @@ public enum AvailableExtension {
         };
     }
 
-    /// Returns the oids of the built-in functions and aggregates among its members, in order.
-    public List<Long> functionOids() {
+    /// Returns the oids of the built-in functions and aggregates among an extension's members, in order.
+    public static List<Long> functionOids(DatabaseDescriptor.Extension installed) {
+        AvailableExtension builtIn = of(installed);
         return Members.BY_OID.entrySet().stream()
-                .filter(each -> each.getValue() == this)
+                .filter(each -> each.getValue() == builtIn)
                 .map(Map.Entry::getKey)
                 .toList();
     }
@@ -538,8 +538,9 @@ public enum AvailableExtension {
         return Stream.of(values()).filter(each -> each.sqlName.equals(name)).findAny().orElse(null);
     }
 
-    public static AvailableExtension of(DatabaseDescriptor.Extension installed) {
-        return Check.present(named(installed.name()), "only what is available is installed");
+    /// Returns null for a registered extension.
+    public static @Nullable AvailableExtension of(DatabaseDescriptor.Extension installed) {
+        return installed.installation() == null ? named(installed.name()) : null;
     }
 
     /// The extension that a call needs; null for a built-in function.

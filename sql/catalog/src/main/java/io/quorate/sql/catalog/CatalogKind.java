@@ -27,6 +27,7 @@ public enum CatalogKind {
             TextSearchDescriptor.class, CommentTarget.SEARCH_CONFIGURATION, Storage.EMBEDDED),
     PUBLICATION(Publication.class, CommentTarget.PUBLICATION, Storage.EMBEDDED),
     SUBSCRIPTION(Subscription.class, Subscription.CLASS_OID, Storage.ROW),
+    EXTENSION_PACKAGE(ExtensionPackage.class, ExtensionPackage.CLASS_OID, Storage.CLUSTER),
     ;
 
     public static final List<CatalogKind> ALL = List.of(values());

@@ -13,6 +13,7 @@ public sealed interface CatalogObject
                 CastDescriptor,
                 DatabaseDescriptor,
                 DatabaseDescriptor.Extension,
+                ExtensionPackage,
                 NamespaceDescriptor,
                 Publication,
                 RoleDescriptor,

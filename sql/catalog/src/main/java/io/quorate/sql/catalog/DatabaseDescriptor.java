@@ -1,5 +1,6 @@
 package io.quorate.sql.catalog;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.codec.Fixed;
 import io.quorate.sql.catalog.copy.IdMap;
 import io.quorate.sql.catalog.copy.RecordCopy;
@@ -60,14 +61,16 @@ public record DatabaseDescriptor(
                     initial(6, "postgres", true, false));
 
     /// @param namespace the oid of the schema that holds its functions
-    /// @param members the oids of the objects that its [script][AvailableExtension#hasScript] has created
+    /// @param members the oids of the objects that its scripts have created
     /// @param altered the built-in member functions that ALTER FUNCTION has changed
+    /// @param installation null for a [built-in][AvailableExtension] extension
     public record Extension(
             long oid,
             String name,
             long namespace,
             List<Long> members,
-            List<AlteredFunction> altered)
+            List<AlteredFunction> altered,
+            @Nullable Installation installation)
             implements CatalogObject {
         public Extension {
             members = List.copyOf(members);
@@ -76,15 +79,35 @@ public record DatabaseDescriptor(
 
         /// Makes a newly installed extension.
         public Extension(long oid, String name, long namespace) {
-            this(oid, name, namespace, List.of(), List.of());
+            this(oid, name, namespace, List.of(), List.of(), null);
         }
 
         public Extension withAltered(List<AlteredFunction> functions) {
-            return new Extension(oid, name, namespace, members, functions);
+            return new Extension(oid, name, namespace, members, functions, installation);
         }
 
         public Extension withMembers(List<Long> oids) {
-            return new Extension(oid, name, namespace, oids, altered);
+            return new Extension(oid, name, namespace, oids, altered, installation);
+        }
+
+        public Extension withNamespace(long schema) {
+            return new Extension(oid, name, schema, members, altered, installation);
+        }
+
+        public Extension with(Installation changed) {
+            return new Extension(oid, name, namespace, members, altered, changed);
+        }
+
+        public String version() {
+            return installation != null ? installation.version() : builtIn().version();
+        }
+
+        public boolean isRelocatable() {
+            return installation != null ? installation.isRelocatable() : builtIn().isRelocatable();
+        }
+
+        private AvailableExtension builtIn() {
+            return Check.present(AvailableExtension.of(this), "it is registered or built in");
         }
 
         @Override
@@ -94,7 +117,8 @@ public record DatabaseDescriptor(
                     name,
                     ids.id(namespace),
                     members.stream().map(ids::id).toList(),
-                    altered);
+                    altered,
+                    installation == null ? null : installation.renumbered(ids));
         }
     }
 

@@ -231,8 +231,13 @@ public final class References {
 
     private void ofExtension(DatabaseDescriptor.Extension extension) {
         on(extension.address(), CommentTarget.NAMESPACE, extension.namespace());
-        AvailableExtension.of(extension)
-                .functionOids()
+        Installation installation = extension.installation();
+        if (installation != null) {
+            for (String required : installation.requires()) {
+                add(extension.address(), new Reference.NamedExtension(required), Type.NORMAL);
+            }
+        }
+        AvailableExtension.functionOids(extension)
                 .forEach(oid -> ofMember(address(CommentTarget.ROUTINE, oid), extension));
         for (SqlType type : ExtensionTypes.ALL) {
             if (ExtensionTypes.extensionOf(type).equals(extension.name())) {

@@ -229,7 +229,7 @@ public record SchemaIndex(
         Set<Entry> of(@Nullable Object descriptor) {
             switch (descriptor) {
                 case null -> {}
-                case Subscription _ -> {}
+                case Subscription _, ExtensionPackage _ -> {}
                 case NamespaceDescriptor namespace -> name(Kind.NAMESPACE, "", namespace.name());
                 case RoleDescriptor role -> name(Kind.ROLE, "", role.name());
 

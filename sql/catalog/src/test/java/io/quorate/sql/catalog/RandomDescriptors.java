@@ -48,6 +48,10 @@ record RandomDescriptors(long id, Random random) {
         if (name.equals("altered")) {
             return List.of();
         }
+        // So does a registered extension.
+        if (name.equals("installation")) {
+            return null;
+        }
         if (type.isAnnotationPresent(Nullable.class)
                 && (depth > DEPTH_MAX || random.nextInt(3) == 0)) {
             return null;
@@ -111,7 +115,8 @@ record RandomDescriptors(long id, Random random) {
     private DatabaseDescriptor.Extension extension(DatabaseDescriptor.Extension drawn) {
         return drawn.members().isEmpty()
                 ? drawn
-                : new DatabaseDescriptor.Extension(id, "lo", id, drawn.members(), drawn.altered());
+                : new DatabaseDescriptor.Extension(
+                        id, "lo", id, drawn.members(), drawn.altered(), null);
     }
 
     private SqlType sqlType() {

@@ -16,9 +16,6 @@ public interface DdlStatementSession extends RoutineSession {
     /// Runs work with a schema at the front of the search path.
     void inSchema(String name, Runnable work);
 
-    /// Runs a statement of an extension's script.
-    void inExtensionScript(Runnable statement);
-
     Relation requireRelation(QualifiedName name);
 
     /// The columns of a query that the client wrote, or of an EXECUTE; throws unless its role may run it.

@@ -11,7 +11,9 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.alter.Alteration;
 import io.quorate.sql.ddl.collation.CollationChanges;
 import io.quorate.sql.ddl.database.Databases;
-import io.quorate.sql.ddl.database.Extensions;
+import io.quorate.sql.ddl.extension.ExtensionMembers;
+import io.quorate.sql.ddl.extension.ExtensionRegistry;
+import io.quorate.sql.ddl.extension.Extensions;
 import io.quorate.sql.ddl.hierarchy.Parentage;
 import io.quorate.sql.ddl.policy.PolicyChanges;
 import io.quorate.sql.ddl.publication.PublicationChanges;
@@ -51,6 +53,7 @@ import io.quorate.sql.sequence.Sequences;
 import io.quorate.tso.api.ClusterMeta;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -77,18 +80,28 @@ public final class DdlStatements {
 
     /// Runs a statement on tables, other objects or roles. Returns the command tag.
     public String run(Statement statement, DdlStatementSession session) {
+        return completed(
+                session,
+                () ->
+                        statement instanceof RoleStatement role
+                                ? alterRoles(role, session)
+                                : authorized(statement, session));
+    }
+
+    /// Runs one step of a statement that runs other statements between its steps.
+    public <T> T runStep(Statement statement, DdlStatementSession session, Supplier<T> step) {
+        return completed(session, () -> authorized(statement, session, _ -> step.get()));
+    }
+
+    /// Runs a change, and then updates what follows from it.
+    private <T> T completed(DdlStatementSession session, Supplier<T> change) {
         Schema before = session.changes().known();
-        String tag =
-                keepingRowTypes(
-                        session,
-                        () ->
-                                statement instanceof RoleStatement role
-                                        ? alterRoles(role, session)
-                                        : authorized(statement, session));
+        T result = keepingRowTypes(session, change);
         if (session.changes().known() != before) {
             Recomputation.run(Staleness.ofStatement(before, session), session);
+            ExtensionMembers.record(before, schemas.catalog(), session);
         }
-        return tag;
+        return result;
     }
 
     /// Runs the first step of DETACH PARTITION CONCURRENTLY. See [Parentage#detachConcurrently].
@@ -105,15 +118,33 @@ public final class DdlStatements {
     }
 
     /// Runs a statement, then updates what uses the row types of the tables that it changed.
-    public static String keepingRowTypes(DdlSession session, Supplier<String> statement) {
+    public static <T> T keepingRowTypes(DdlSession session, Supplier<T> statement) {
         Schema before = session.changes().known();
-        String tag = statement.get();
+        T result = statement.get();
         RowTypeUsers.update(before, session);
-        return tag;
+        return result;
+    }
+
+    private String authorized(Statement statement, DdlStatementSession session) {
+        return authorized(
+                statement,
+                session,
+                adopt ->
+                        switch (statement) {
+                            case TableStatement table -> carryOut(table, session, adopt);
+                            case ObjectStatement object -> carryOut(object, session, adopt);
+                            default ->
+                                    throw DdlErrors.unsupported(
+                                            "this statement in CREATE SCHEMA",
+                                            statement.position());
+                        });
     }
 
     /// Checks the statement against the schema that it changes, and so again if it restarts.
-    private String authorized(Statement statement, DdlStatementSession session) {
+    ///
+    /// @param work is given the action that gives owners to what it has created so far
+    private <T> T authorized(
+            Statement statement, DdlStatementSession session, Function<Runnable, T> work) {
         Schema before = session.changes().known();
         CrossDatabaseNames.refuseIn(statement, before);
         session.authorize(statement);
@@ -122,19 +153,12 @@ public final class DdlStatements {
         // The statement's expressions could change the role.
         long creator = session.principal().oid();
         Runnable adopt = () -> Ownership.adopt(creator, before, schemas.catalog(), session);
-        String tag =
-                switch (statement) {
-                    case TableStatement table -> carryOut(table, session, adopt);
-                    case ObjectStatement object -> carryOut(object, session, adopt);
-                    default ->
-                            throw DdlErrors.unsupported(
-                                    "this statement in CREATE SCHEMA", statement.position());
-                };
+        T result = work.apply(adopt);
         adopt.run();
         LaterNames.update(before, schemas.catalog(), session);
         StandardBodies.keepMeaning(before, session);
         PublicationUpkeep.after(statement, before, session);
-        return tag;
+        return result;
     }
 
     /// @param adopt gives owners to what the statement has created so far
@@ -208,6 +232,14 @@ public final class DdlStatements {
                     when alter.kind() == ObjectKind.DATABASE
                             && alter.action() instanceof AlterAction.RenameTo rename ->
                     databases(session).rename(alter.name().last(), rename.name().text());
+            case ObjectStatement.AlterObject alter
+                    when alter.kind() == ObjectKind.EXTENSION
+                            && alter.action() instanceof AlterAction.SetSchema set ->
+                    Extensions.move(
+                            alter.name().last(),
+                            set,
+                            session,
+                            member -> authorized(member, session));
             case ObjectStatement.AlterObject alter -> new ObjectChanges(session).alter(alter);
             case ObjectStatement.OnOperators operators -> {
                 return new OperatorChanges(session).run(operators.command());
@@ -247,9 +279,11 @@ public final class DdlStatements {
             case ObjectStatement.Tuning tuning -> {
                 return StorageHints.accept(tuning, session);
             }
-            case ObjectStatement.UpdateExtension update -> Extensions.update(update, session);
-            case ObjectStatement.CreateExtension create ->
-                    Extensions.create(create, session, member -> runInScript(member, session));
+            case ObjectStatement.CreateExtension _, ObjectStatement.UpdateExtension _ ->
+                    throw Check.unreachable("it runs in steps");
+            case ObjectStatement.RegisterExtension register -> {
+                return ExtensionRegistry.run(register, session);
+            }
         }
         return tagOf(statement);
     }
@@ -288,25 +322,16 @@ public final class DdlStatements {
             case ObjectStatement.CreateDatabase _ -> "CREATE DATABASE";
             case ObjectStatement.AlterDatabase _ -> "ALTER DATABASE";
             case ObjectStatement.DropDatabase _ -> "DROP DATABASE";
-            case ObjectStatement.UpdateExtension _ -> "ALTER EXTENSION";
-            case ObjectStatement.CreateExtension _ -> "CREATE EXTENSION";
             case ObjectStatement.OnRoutines _,
+                    ObjectStatement.CreateExtension _,
+                    ObjectStatement.UpdateExtension _,
+                    ObjectStatement.RegisterExtension _,
                     ObjectStatement.OnOperators _,
                     ObjectStatement.OnSubscription _,
                     ObjectStatement.InvalidateConstraints _,
                     ObjectStatement.Tuning _ ->
                     throw Check.unreachable("its own code gives the tag");
         };
-    }
-
-    private void runInScript(Statement statement, DdlStatementSession session) {
-        session.inExtensionScript(() -> {
-            if (statement instanceof RoleStatement grant) {
-                alterRoles(grant, session);
-            } else {
-                authorized(statement, session);
-            }
-        });
     }
 
     private String alterRoles(RoleStatement statement, DdlStatementSession session) {

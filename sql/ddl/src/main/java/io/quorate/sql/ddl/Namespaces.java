@@ -12,6 +12,7 @@ import io.quorate.sql.ddl.role.Ownership;
 import io.quorate.sql.ddl.role.Roles;
 import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.RunningScript;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.ObjectStatement;
@@ -59,6 +60,7 @@ public final class Namespaces {
             if (!statement.ifNotExists()) {
                 throw new QuorateException(ErrorCode.DUPLICATE_SCHEMA, message);
             }
+            RunningScript.requireMember(changes.known().namespace(name), session);
             session.notice("42P06", message + ", skipping");
             return null;
         }

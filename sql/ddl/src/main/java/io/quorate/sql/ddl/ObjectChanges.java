@@ -9,12 +9,13 @@ import io.quorate.sql.catalog.CollationDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.ddl.collation.CollationChanges;
-import io.quorate.sql.ddl.database.Extensions;
+import io.quorate.sql.ddl.extension.Extensions;
 import io.quorate.sql.ddl.publication.PublicationChanges;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.role.Ownership;
 import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.RunningScript;
 import io.quorate.sql.ddl.subscription.SubscriptionChanges;
 import io.quorate.sql.ddl.textsearch.ConfigurationChanges;
 import io.quorate.sql.ddl.type.TypeAlterations;
@@ -51,6 +52,9 @@ record ObjectChanges(DdlSession session) {
         if (!statement.ifNotExists()) {
             throw new QuorateException(ErrorCode.DUPLICATE_OBJECT, message);
         }
+        RunningScript.requireMember(
+                session.changes().known().findObject(kind, namespace, object.name(), List.of()),
+                session);
         session.notice("42710", message + ", skipping");
     }
 
@@ -120,9 +124,6 @@ record ObjectChanges(DdlSession session) {
         switch (kind) {
             case SUBSCRIPTION -> SubscriptionChanges.rename(name.last(), newName, session);
             case SCHEMA -> Namespaces.rename(name.last(), newName, session);
-            case EXTENSION ->
-                    Extensions.move(
-                            name.last(), Check.present(namespace, "it cannot be renamed"), session);
             case TYPE, DOMAIN -> TypeAlterations.move(name, namespace, newName, session);
             case TEXT_SEARCH_CONFIGURATION ->
                     new ConfigurationChanges(session).move(name, namespace, newName);

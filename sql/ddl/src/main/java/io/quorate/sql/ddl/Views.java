@@ -19,6 +19,7 @@ import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.TypeResolver;
 import io.quorate.sql.ddl.schema.CatalogSession;
 import io.quorate.sql.ddl.schema.DdlLock;
+import io.quorate.sql.ddl.schema.RunningScript;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.TemporaryObjects;
 import io.quorate.sql.parse.ast.Name;
@@ -67,6 +68,7 @@ final class Views {
         String schemaName = placeOf(bound, name, place, session);
         ViewDescriptor before = existing(statement, schemaName, schema);
         if (before != null) {
+            RunningScript.requireMember(before, session);
             changes.lock(DdlLock.MAY_ALTER, before);
             checkReplacement(before, columns, schema);
         }

@@ -4,6 +4,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
+import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.Option;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Query;
@@ -279,6 +280,18 @@ final class UtilityStatements {
             tokens.expect("catalog");
             return new UtilityStatement.UpgradeCatalog(position);
         }
+        if (tokens.acceptWord("register")) {
+            tokens.expect("extension");
+            Name name = tokens.name();
+            tokens.expect("(");
+            List<Option> files = grammar.names.commaList(this::extensionFile);
+            tokens.expect(")");
+            return new ObjectStatement.RegisterExtension(name, files, position);
+        }
+        if (tokens.acceptWord("unregister")) {
+            tokens.expect("extension");
+            return new ObjectStatement.RegisterExtension(tokens.name(), List.of(), position);
+        }
         if (tokens.acceptWord("compact")) {
             return new UtilityStatement.Compact(
                     tokens.accept("table") ? grammar.names.qualified() : null, position);
@@ -290,6 +303,13 @@ final class UtilityStatements {
         }
         tokens.expect("table");
         return new UtilityStatement.CheckTables(grammar.names.qualifiedList(), position);
+    }
+
+    private Option extensionFile() {
+        int position = tokens.position();
+        String file = tokens.string();
+        tokens.expect("=");
+        return Options.text(file, tokens.string(), position);
     }
 
     Statement flashback() {

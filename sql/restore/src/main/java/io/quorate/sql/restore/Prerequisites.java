@@ -127,6 +127,9 @@ final class Prerequisites {
         }
         if (object instanceof Extension extension) {
             extension.members().forEach(member -> open.add(new Need(member, 0, isRequired)));
+            if (extension.installation() != null) {
+                extension.installation().requires().forEach(this::requireExtension);
+            }
         }
         if (object.catalogKind().storage() == CatalogKind.Storage.EMBEDDED) {
             // It refers to nothing else but its schema.

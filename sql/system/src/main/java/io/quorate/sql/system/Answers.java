@@ -3,7 +3,6 @@ package io.quorate.sql.system;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.CollationDescriptor;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor;
@@ -13,6 +12,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor.EnumType;
 import io.quorate.sql.catalog.collation.Collations;
+import io.quorate.sql.catalog.extension.ExtensionSource;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.parse.lex.Words;
 import io.quorate.sql.parse.print.Identifiers;
@@ -156,7 +156,9 @@ record Answers(CatalogNames names, Definitions definitions) {
                                     (int) number(arguments, 2));
             case "pg_tablespace_location" -> "";
             case "pg_available_extensions" ->
-                    Arrays.stream(AvailableExtension.values()).map(Answers::available).iterator();
+                    ExtensionSource.all(names.schema().catalog()).stream()
+                            .map(Answers::available)
+                            .iterator();
             case "pg_get_keywords" -> Words.all().stream().map(Answers::keyword).iterator();
             default -> absent(function);
         };
@@ -196,14 +198,14 @@ record Answers(CatalogNames names, Definitions definitions) {
         };
     }
 
-    /// A record of [io.quorate.sql.type.RowTypes#KEYWORD].
-    private static List<TypedDatum> available(AvailableExtension extension) {
+    private static List<TypedDatum> available(ExtensionSource extension) {
         return List.of(
-                new TypedDatum(SqlType.NAME, extension.sqlName()),
-                new TypedDatum(SqlType.TEXT, extension.version()),
-                new TypedDatum(SqlType.TEXT, extension.comment()));
+                new TypedDatum(SqlType.NAME, extension.name()),
+                new TypedDatum(SqlType.TEXT, extension.control().defaultVersion()),
+                new TypedDatum(SqlType.TEXT, extension.control().comment()));
     }
 
+    /// A record of [io.quorate.sql.type.RowTypes#KEYWORD].
     private static List<TypedDatum> keyword(Words.Word word) {
         String meaning =
                 switch (word.category()) {

@@ -53,7 +53,10 @@ class ObjectKindsTest {
     void everyKindSurvives(long seed, @TempDir Path folder) throws Exception {
         List<KindExample> examples = new ArrayList<>();
         for (CatalogKind kind : CatalogKind.ALL) {
-            examples.add(new KindExample(kind));
+            // No statement alters a package. RegisteredExtensionsTest takes one through a backup.
+            if (kind != CatalogKind.EXTENSION_PACKAGE) {
+                examples.add(new KindExample(kind));
+            }
         }
         String backup = folder.resolve("backup").toString();
         try (QuorateCluster cluster = QuorateCluster.start()) {

@@ -33,7 +33,7 @@ public record ExtensionFunction(Routine routine, Extension extension, String nam
     }
 
     public static List<ExtensionFunction> allOf(Extension extension, Schema schema) {
-        return AvailableExtension.of(extension).functionOids().stream()
+        return AvailableExtension.functionOids(extension).stream()
                 .map(oid -> of(oid, extension, schema))
                 .toList();
     }

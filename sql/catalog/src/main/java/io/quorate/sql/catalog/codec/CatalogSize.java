@@ -7,6 +7,7 @@ import io.quorate.common.internal.PersistentTreeMap;
 import io.quorate.common.internal.PersistentTreeMap.Change;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.CatalogObject;
+import io.quorate.sql.catalog.ExtensionPackage;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.SequenceDescriptor;
@@ -131,6 +132,10 @@ public record CatalogSize(@Nullable Catalog catalog, long definitionBytes, long 
             case NamespaceDescriptor _, SequenceDescriptor _ -> OBJECT_BYTES;
             case TableDescriptor table -> of(table);
             case ViewDescriptor view -> of(view);
+            case ExtensionPackage registered ->
+                    registered.files().values().stream()
+                            .mapToLong(file -> OBJECT_BYTES + file.length())
+                            .sum();
             default -> encoded(ObjectFormat.encode(object));
         };
     }

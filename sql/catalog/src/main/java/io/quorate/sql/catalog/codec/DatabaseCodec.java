@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.DatabaseDescriptor.AlteredFunction;
 import io.quorate.sql.catalog.DatabaseDescriptor.Extension;
+import io.quorate.sql.catalog.Installation;
 import io.quorate.sql.catalog.Replication;
 import io.quorate.sql.catalog.TextSearchDescriptor;
 import io.quorate.sql.catalog.copy.RecordCopy;
@@ -35,6 +36,9 @@ public final class DatabaseCodec {
     /// As [#EXTENDED], of a database with [LaterName]s, from cluster version 8 on.
     private static final int WITH_LATER_NAMES = 4;
 
+    /// As [#WITH_LATER_NAMES], of a database with a registered extension, from cluster version 8 on.
+    private static final int WITH_INSTALLATIONS = 5;
+
     private static final Codec<List<LaterName>> LATER_NAMES = Codecs.list(LaterName.class);
 
     private static final Codec<Replication.Identity> IDENTITY =
@@ -49,7 +53,8 @@ public final class DatabaseCodec {
     private static final Codec<Extension> EXTENSION_HEAD =
             Codecs.record(Extension.class)
                     .without("members", List.of())
-                    .without("altered", List.of());
+                    .without("altered", List.of())
+                    .without("installation", null);
     private static final Codec<List<AlteredFunction>> ALTERED =
             Codecs.list(
                     Codecs.record(AlteredFunction.class)
@@ -58,30 +63,52 @@ public final class DatabaseCodec {
     private static final Codec<Extension> EXTENSION =
             Codecs.of(DatabaseCodec::writeExtension, DatabaseCodec::readExtension);
 
-    /// The components that every release reads. The others follow only if they are in use.
-    private static final Codec<DatabaseDescriptor> HEAD =
-            Codecs.record(DatabaseDescriptor.class)
-                    .with("extensions", Codecs.list(EXTENSION))
-                    .without("searchConfigurations", List.of())
-                    .without("replication", Replication.NONE)
-                    .without("locale", DatabaseLocale.C)
-                    .without("postgresVersion", PostgresVersion.DEFAULT)
-                    .without("valuesVersion", ValuesVersion.DEFAULT)
-                    .without("laterNames", List.of());
+    private static final Codec<Installation> INSTALLATION =
+            Codecs.record(Installation.class).with("initialRights", Codecs.list(RoleCodec.RIGHTS));
+
+    private static final Codec<DatabaseDescriptor> HEAD = head(EXTENSION);
+
+    /// Here every extension has a list of members, and an optional installation.
+    private static final Codec<DatabaseDescriptor> HEAD_WITH_INSTALLATIONS =
+            head(
+                    Codecs.record(Extension.class)
+                            .without("altered", List.of())
+                            .with("installation", Codecs.nullable(INSTALLATION)));
 
     private DatabaseCodec() {}
+
+    /// The components that every release reads. The others follow only if they are in use.
+    private static Codec<DatabaseDescriptor> head(Codec<Extension> extension) {
+        return Codecs.record(DatabaseDescriptor.class)
+                .with("extensions", Codecs.list(extension))
+                .without("searchConfigurations", List.of())
+                .without("replication", Replication.NONE)
+                .without("locale", DatabaseLocale.C)
+                .without("postgresVersion", PostgresVersion.DEFAULT)
+                .without("valuesVersion", ValuesVersion.DEFAULT)
+                .without("laterNames", List.of());
+    }
 
     /// @param database null for the row that hides a dropped initial database
     public static ByteSlice write(@Nullable DatabaseDescriptor database) {
         ByteWriter out = new ByteWriter(64);
+        boolean hasInstallations =
+                database != null
+                        && database.extensions().stream()
+                                .anyMatch(each -> each.installation() != null);
+        boolean listsLaterNames =
+                hasInstallations || (database != null && !database.laterNames().isEmpty());
         boolean isExtended =
                 database != null
                         && (database.valuesVersion() != ValuesVersion.DEFAULT
-                                || !database.laterNames().isEmpty()
+                                || listsLaterNames
                                 || database.extensions().stream()
                                         .anyMatch(each -> !each.altered().isEmpty()));
         if (database != null && isExtended) {
-            out.putByte(database.laterNames().isEmpty() ? EXTENDED : WITH_LATER_NAMES);
+            out.putByte(
+                    hasInstallations
+                            ? WITH_INSTALLATIONS
+                            : listsLaterNames ? WITH_LATER_NAMES : EXTENDED);
             out.putByte(database.postgresVersion().major());
             out.putByte(database.valuesVersion().major());
         } else if (database == null || database.postgresVersion() == PostgresVersion.DEFAULT) {
@@ -94,11 +121,11 @@ public final class DatabaseCodec {
         if (database == null) {
             return out.toSlice();
         }
-        HEAD.write(database, out);
+        (hasInstallations ? HEAD_WITH_INSTALLATIONS : HEAD).write(database, out);
         if (isExtended) {
             database.extensions().forEach(each -> ALTERED.write(each.altered(), out));
         }
-        if (!database.laterNames().isEmpty()) {
+        if (listsLaterNames) {
             LATER_NAMES.write(database.laterNames(), out);
         }
         boolean hasLocale = !database.locale().equals(DatabaseLocale.C);
@@ -119,9 +146,9 @@ public final class DatabaseCodec {
     public static @Nullable DatabaseDescriptor read(ByteSlice bytes) {
         ByteReader in = new ByteReader(bytes);
         int version = in.getByte();
-        if (version < VERSION || version > WITH_LATER_NAMES) {
+        if (version < VERSION || version > WITH_INSTALLATIONS) {
             throw new CorruptBytes(
-                    "a database of version " + version + ", this release reads 1 to 4");
+                    "a database of version " + version + ", this release reads 1 to 5");
         }
         PostgresVersion presented =
                 version == VERSION ? PostgresVersion.DEFAULT : PostgresVersion.of(in.getByte());
@@ -133,13 +160,17 @@ public final class DatabaseCodec {
         if (!in.getBoolean()) {
             return null;
         }
-        DatabaseDescriptor head = HEAD.read(in).with(presented).with(computed);
+        DatabaseDescriptor head =
+                (version == WITH_INSTALLATIONS ? HEAD_WITH_INSTALLATIONS : HEAD)
+                        .read(in)
+                        .with(presented)
+                        .with(computed);
         if (version >= EXTENDED) {
             List<Extension> extensions = new ArrayList<>();
             head.extensions().forEach(each -> extensions.add(each.withAltered(ALTERED.read(in))));
             head = RecordCopy.of(head).set(DatabaseDescriptor::extensions).to(extensions).build();
         }
-        if (version == WITH_LATER_NAMES) {
+        if (version >= WITH_LATER_NAMES) {
             head = head.withLaterNames(LATER_NAMES.read(in));
         }
         return in.remaining() == 0

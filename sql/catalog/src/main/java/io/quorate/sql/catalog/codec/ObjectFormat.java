@@ -8,6 +8,7 @@ import io.quorate.sql.catalog.CastDescriptor;
 import io.quorate.sql.catalog.CatalogKind;
 import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.CollationDescriptor;
+import io.quorate.sql.catalog.ExtensionPackage;
 import io.quorate.sql.catalog.OperatorDescriptor;
 import io.quorate.sql.catalog.Subscription;
 import java.util.List;
@@ -48,6 +49,10 @@ public record ObjectFormat<T extends CatalogObject>(
                             DescriptorCodec::write),
                     derived(CatalogKind.ROUTINE, "mu", RoutineCodec.ROUTINE),
                     derived(CatalogKind.CAST, "mzc", Codecs.of(CastDescriptor.class)),
+                    derived(
+                            CatalogKind.EXTENSION_PACKAGE,
+                            "mze",
+                            Codecs.of(ExtensionPackage.class)),
                     derived(CatalogKind.OPERATOR, "mzo", Codecs.of(OperatorDescriptor.class)),
                     new ObjectFormat<>(
                             CatalogKind.VIEW,

@@ -46,7 +46,7 @@ public final class RoleCodec {
                             .with("grantable", PartCodecs.bits(Right.class)));
     private static final Codec<List<DefaultRights>> DEFAULTS =
             Codecs.list(Codecs.record(DefaultRights.class).with("grants", GRANTS));
-    private static final Codec<RightsDescriptor> RIGHTS =
+    static final Codec<RightsDescriptor> RIGHTS =
             Codecs.versioned(
                     RIGHTS_VERSION,
                     Codecs.record(RightsDescriptor.class).with("grants", Codecs.nullable(GRANTS)));

@@ -185,7 +185,15 @@ public final class DefinitionFingerprint {
                             : List.of();
             // A routine can list an enum's labels, and catch the error of a domain's check.
             case TYPE -> inspectsTypes ? valuesOf((TypeDescriptor) object) : List.of();
-            case TABLE, SEQUENCE, EXTENSION, SCHEMA, DATABASE, ROLE, PUBLICATION, SUBSCRIPTION ->
+            case TABLE,
+                    SEQUENCE,
+                    EXTENSION,
+                    SCHEMA,
+                    DATABASE,
+                    ROLE,
+                    PUBLICATION,
+                    SUBSCRIPTION,
+                    EXTENSION_PACKAGE ->
                     List.of();
         };
     }

@@ -260,7 +260,8 @@ public final class DependencyClosure {
                             DATABASE,
                             ROLE,
                             PUBLICATION,
-                            SUBSCRIPTION ->
+                            SUBSCRIPTION,
+                            EXTENSION_PACKAGE ->
                             List.of();
                 };
         addTargets(targets);

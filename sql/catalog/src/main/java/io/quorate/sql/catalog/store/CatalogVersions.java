@@ -5,6 +5,7 @@ import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.ExtensionPackage;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -45,11 +46,6 @@ public final class CatalogVersions {
                 clusterVersion, required -> over(catalog, required).addObject(object));
     }
 
-    public static void check(AvailableExtension extension, int clusterVersion) {
-        RequiredVersion.check(
-                clusterVersion, required -> new CatalogVersions(required).add(extension));
-    }
-
     private static CatalogVersions over(Catalog catalog, RequiredVersion required) {
         required.includeRowTypes(catalog::rowTypeSince);
         return new CatalogVersions(required);
@@ -72,6 +68,7 @@ public final class CatalogVersions {
             case TypeDescriptor type -> add(type);
             case RoutineDescriptor routine -> add(routine);
             case DatabaseDescriptor.Extension extension -> add(AvailableExtension.of(extension));
+            case ExtensionPackage _ -> add(ClusterFeature.REGISTERED_EXTENSIONS);
             default -> {}
         }
     }
@@ -140,7 +137,12 @@ public final class CatalogVersions {
         }
     }
 
-    private void add(AvailableExtension extension) {
+    /// @param extension null for a registered one
+    private void add(@Nullable AvailableExtension extension) {
+        if (extension == null) {
+            add(ClusterFeature.REGISTERED_EXTENSIONS);
+            return;
+        }
         required.add(
                 BuiltIn.EXTENSION.since(extension.sqlName()),
                 "extension \"" + extension.sqlName() + "\"");

@@ -1,4 +1,4 @@
-/// CREATE, ALTER and DROP of databases and of the extensions in them.
+/// CREATE, ALTER and DROP of databases.
 @NullMarked
 package io.quorate.sql.ddl.database;
 

@@ -15,6 +15,7 @@ import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.reference.Reference;
 import io.quorate.sql.catalog.reference.Reference.Type;
 import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.RunningScript;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -202,9 +203,18 @@ public final class Cascade {
     private @Nullable CommentTarget target(CommentTarget from, Set<Type> types) {
         return graph.from(from).stream()
                 .filter(edge -> edge.from().equals(from) && types.contains(edge.type()))
+                .filter(edge -> !isMembershipInRunningScript(edge))
                 .map(Dependency::to)
                 .findFirst()
                 .orElse(null);
+    }
+
+    /// An extension's own script may drop its members.
+    private boolean isMembershipInRunningScript(Dependency edge) {
+        RunningScript script = session.script();
+        return script != null
+                && edge.type() == Type.MEMBER
+                && script.hasMember(edge.from().objectOid(), schema);
     }
 
     private String described(CommentTarget address) {

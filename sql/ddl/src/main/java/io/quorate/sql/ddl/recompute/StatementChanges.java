@@ -184,7 +184,15 @@ final class StatementChanges extends Staleness {
     private static boolean isFoundByBodies(CatalogObject object) {
         return switch (object.catalogKind()) {
             case ROUTINE, OPERATOR, CAST, TYPE, VIEW, COLLATION, TEXT_SEARCH_CONFIGURATION -> true;
-            case TABLE, SEQUENCE, EXTENSION, SCHEMA, DATABASE, ROLE, PUBLICATION, SUBSCRIPTION ->
+            case TABLE,
+                    SEQUENCE,
+                    EXTENSION,
+                    SCHEMA,
+                    DATABASE,
+                    ROLE,
+                    PUBLICATION,
+                    SUBSCRIPTION,
+                    EXTENSION_PACKAGE ->
                     false;
         };
     }

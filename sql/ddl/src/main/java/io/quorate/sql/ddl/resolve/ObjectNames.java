@@ -2,11 +2,14 @@ package io.quorate.sql.ddl.resolve;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.listing.DefaultNames;
 import io.quorate.sql.ddl.schema.CatalogSession;
+import io.quorate.sql.ddl.schema.RunningScript;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.kind.Persistence;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -99,6 +102,13 @@ public final class ObjectNames {
         if (!ifNotExists) {
             throw new QuorateException(ErrorCode.DUPLICATE_TABLE, message);
         }
+        Schema known = session.changes().known();
+        Relation relation = known.find(inSchema, name, List.of());
+        RunningScript.requireMember(
+                relation == null
+                        ? known.findSequence(inSchema, name, List.of())
+                        : known.object(relation.oid()),
+                session);
         session.notice("42P07", message + ", skipping");
         return false;
     }

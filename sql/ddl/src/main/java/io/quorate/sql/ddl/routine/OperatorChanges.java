@@ -15,6 +15,7 @@ import io.quorate.sql.ddl.drop.Cascade;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.role.Ownership;
+import io.quorate.sql.ddl.schema.CatalogSession;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.OperatorCommand;
 import io.quorate.sql.parse.ast.OperatorName;
@@ -114,8 +115,14 @@ public final class OperatorChanges {
                                 List.of(((AlterAction.SetSchema) action).schema().text()),
                                 operator.name(),
                                 0));
+        move(operator, target, session);
+    }
+
+    /// Moves an operator to another schema, without checking privileges.
+    public static void move(OperatorDescriptor operator, String target, CatalogSession session) {
         OperatorDescriptor taken =
-                used.schema()
+                session.changes()
+                        .known()
                         .findOperator(target, operator.name(), operator.operandTypes(), List.of());
         if (taken != null && taken.oid() != operator.oid()) {
             throw new QuorateException(

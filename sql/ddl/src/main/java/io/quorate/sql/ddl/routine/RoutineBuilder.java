@@ -92,7 +92,7 @@ final class RoutineBuilder {
         if (language != null
                 && !language.equals(RoutineDescriptor.SQL)
                 && !language.equals(RoutineDescriptor.PLPGSQL)
-                && !(language.equals(RoutineDescriptor.NATIVE) && session.isInExtensionScript())) {
+                && !(language.equals(RoutineDescriptor.NATIVE) && session.isInBuiltInScript())) {
             throw language.matches("c|internal|pl.+")
                     ? DdlErrors.unsupported("LANGUAGE " + language, 0)
                     : new QuorateException(

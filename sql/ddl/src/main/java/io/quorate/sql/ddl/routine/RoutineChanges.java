@@ -18,6 +18,7 @@ import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.role.Grants;
 import io.quorate.sql.ddl.role.Ownership;
 import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.RunningScript;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.QualifiedName;
@@ -117,7 +118,7 @@ public final class RoutineChanges {
 
     private String schemaFor(QualifiedName name) {
         changes.known().refuseOtherDatabase(name.parts());
-        if (session.isInExtensionScript() && name.qualifier().equals(List.of(Schema.PG_CATALOG))) {
+        if (session.isInBuiltInScript() && name.qualifier().equals(List.of(Schema.PG_CATALOG))) {
             return Schema.PG_CATALOG;
         }
         privileges.requireCreate(Persistence.PERMANENT, name);
@@ -134,6 +135,7 @@ public final class RoutineChanges {
         }
         if (old != null) {
             session.principal().requireOwner(Securable.of(old));
+            RunningScript.requireMember(old, session);
             Replacement.check(old, made, session);
         }
         RoutineDescriptor routine =

@@ -8,6 +8,7 @@ import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.CatalogKind;
 import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.ExtensionPackage;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.OperatorDescriptor;
 import io.quorate.sql.catalog.Replication;
@@ -302,6 +303,7 @@ final class CatalogDiff {
                 switch (object) {
                     case RoleDescriptor role -> role(oid, role);
                     case Subscription subscription -> subscription(subscription);
+                    case ExtensionPackage files -> named(oid, files.noun(), files.name());
                     case NamespaceDescriptor namespace -> namespace(oid, namespace);
                     case TypeDescriptor type -> inRelationNames(type);
                     case CastDescriptor cast -> named(oid, cast.noun(), cast.name());

@@ -8,6 +8,7 @@ import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.type.SessionFormat;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Reads and changes the catalog for one statement, with the session's role, search path and
 /// settings. It gives no access to rows, and runs no user's code.
@@ -22,6 +23,9 @@ public interface CatalogSession extends NoticeSink {
 
     /// The role that runs the statement.
     Principal principal();
+
+    /// The extension's script that the statement is part of; null if there is none.
+    @Nullable RunningScript script();
 
     /// The schemas that `search_path` names, those that exist.
     List<String> searchPath();

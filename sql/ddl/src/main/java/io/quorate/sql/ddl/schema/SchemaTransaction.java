@@ -7,7 +7,6 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.MemoryAccount.Reservation;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.access.Securable;
-import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.CatalogKind;
 import io.quorate.sql.catalog.CatalogObject;
@@ -330,10 +329,6 @@ public final class SchemaTransaction {
     }
 
     // The cluster version.
-
-    public void requireKnownEverywhere(AvailableExtension extension) {
-        CatalogVersions.check(extension, manager.env().clusterVersion());
-    }
 
     public boolean allows(ClusterFeature feature) {
         return feature.isActive(manager.env());

@@ -139,10 +139,12 @@ final class BodyPlan implements BodyStatement, BodyExpression {
     /// Binds it unless it is bound for this schema and search path, and for variables of these types.
     Bound bind(StatementPlanner planner, Schema schema, SessionScope session, Variables variables) {
         List<String> path = session.searchPath();
+        boolean isInScript = session.script() != null;
         Bound known = bound;
         if (known != null
                 && known.recorded.reads().holdIn(schema)
                 && known.searchPath.equals(path)
+                && known.isOfScript == isInScript
                 && planner.hasPoliciesOfRole(known.recorded.result(), schema)
                 && known.fits(variables)
                 && (!rereadsLiterals || known.readsAlike(session))) {
@@ -171,6 +173,7 @@ final class BodyPlan implements BodyStatement, BodyExpression {
                                                         parameters.get(),
                                                         literals));
         known = new Bound(tree, recorded, path, used, literals.typed());
+        known.isOfScript = isInScript;
         bound = known;
         return known;
     }
@@ -189,6 +192,10 @@ final class BodyPlan implements BodyStatement, BodyExpression {
         private PlanSettings genericSettings = PlanSettings.DEFAULT;
         private @Nullable SimpleExpression simple;
         private boolean isExamined;
+
+        /// Whether it was bound during an extension's script, which inlines fewer functions.
+        private boolean isOfScript;
+
         private long validAt = -1;
 
         private Bound(

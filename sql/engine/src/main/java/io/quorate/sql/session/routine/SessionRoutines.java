@@ -300,7 +300,7 @@ public final class SessionRoutines {
 
     private boolean isDistrusted(RoutineDescriptor routine, Schema schema) {
         SessionRoles roles = session.roles();
-        return roles.hasForeignCaller() && roles.distrusts(Acls.owner(schema, routine.oid()));
+        return roles.mayDistrust() && roles.distrusts(Acls.owner(schema, routine.oid()));
     }
 
     /// A chosen snapshot must not lend a role's privileges through a routine that no longer does.

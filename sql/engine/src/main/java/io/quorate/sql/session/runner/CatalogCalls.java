@@ -8,6 +8,8 @@ import io.quorate.sql.api.Client;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.catalog.statistics.UsageCounter;
+import io.quorate.sql.ddl.schema.RunningScript;
+import io.quorate.sql.function.registry.Args;
 import io.quorate.sql.history.HistoryFunctions;
 import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.session.replication.SlotFunctions;
@@ -91,6 +93,15 @@ public final class CatalogCalls {
             case "pg_export_snapshot" -> exportSnapshot(schema, transaction);
             case "pg_stat_statements_reset" -> {
                 StatementsView.reset(cluster.monitor(), session.principal(), arguments);
+                yield "";
+            }
+            case "pg_extension_config_dump" -> {
+                RunningScript.dump(
+                        session.script(),
+                        Args.longAt(arguments, 0),
+                        Args.textAt(arguments, 1),
+                        session.schema(),
+                        session.principal());
                 yield "";
             }
             case "pg_reload_conf" -> {

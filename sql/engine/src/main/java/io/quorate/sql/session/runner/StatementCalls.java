@@ -111,7 +111,7 @@ record StatementCalls(
     @Override
     public void checkDomain(String namespace, String name, Runnable checks) {
         SessionRoles roles = session().roles();
-        if (roles.hasForeignCaller()
+        if (roles.mayDistrust()
                 && schema.findType(namespace, name, List.of())
                         instanceof TypeDescriptor.DomainType domain) {
             for (TypeDescriptor.DomainType each : domain.chain(schema)) {

@@ -40,6 +40,9 @@ public final class SessionRoles {
     /// How many calls of [#asDefiner] are open.
     private int definers;
 
+    /// Whether a call of [#inScript] is open.
+    private boolean isInScript;
+
     /// The innermost call of [#restricted].
     private @Nullable RestrictedOperation restriction;
 
@@ -70,8 +73,9 @@ public final class SessionRoles {
             if (known == null
                     || known.schema() != schema
                     || known.oid() != role
+                    || known.isInScript() != isInScript
                     || known.sessionUser() != sessionUser()) {
-                known = new Principal(schema, role, sessionUser());
+                known = new Principal(schema, role, sessionUser(), isInScript);
             }
             current = known;
             settings.report("is_superuser", known.isSuperuser() ? "on" : "off");
@@ -188,10 +192,27 @@ public final class SessionRoles {
         return restriction != null && restriction.hasForeignCaller();
     }
 
+    /// Whether [#distrusts] can be true for any role.
+    public boolean mayDistrust() {
+        return isInScript || hasForeignCaller();
+    }
+
     /// Whether the routines and domains of a role have to run as that role, because a foreign caller
-    /// could have put any code into them.
+    /// could have put any code into them, or because [a superuser's script][Principal#distrusts] runs.
     public boolean distrusts(long role) {
-        return restriction != null && restriction.distrusts(role);
+        return (restriction != null && restriction.distrusts(role)) || principal().distrusts(role);
+    }
+
+    /// Runs an extension's script as a role. If that is not the current one, the script cannot choose another.
+    public <T> T inScript(long role, Supplier<T> work) {
+        isInScript = true;
+        current = null;
+        try {
+            return principal().oid() == role ? work.get() : asDefiner(role, work);
+        } finally {
+            isInScript = false;
+            current = null;
+        }
     }
 
     /// Runs a SECURITY DEFINER routine with its owner's privileges. Unlike in [#actAs], the settings that it changes stay.

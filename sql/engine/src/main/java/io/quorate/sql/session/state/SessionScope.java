@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.schema.RunningScript;
 import io.quorate.sql.exec.coprocessor.PureContext;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.optimize.option.PlanSettings;
@@ -49,6 +50,7 @@ public final class SessionScope {
     private final NestedTableLog nestedTables = new NestedTableLog();
     private String currentQuery = "";
     private boolean isInReferentialAction;
+    private @Nullable RunningScript script;
     private boolean readsStatementTime;
     private long sequenceReads;
 
@@ -111,6 +113,21 @@ public final class SessionScope {
 
     public boolean isInReferentialAction() {
         return isInReferentialAction;
+    }
+
+    /// The extension's script that is running; null if none is.
+    public @Nullable RunningScript script() {
+        return script;
+    }
+
+    /// Runs the statements of an extension's script, with its role.
+    public <T> T runScript(RunningScript running, Supplier<T> statements) {
+        script = running;
+        try {
+            return roles.inScript(running.role(), statements);
+        } finally {
+            script = null;
+        }
     }
 
     public NestedTableLog nestedTables() {

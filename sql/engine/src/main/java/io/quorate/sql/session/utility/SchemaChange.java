@@ -28,6 +28,7 @@ import io.quorate.sql.ddl.DdlStatementSession;
 import io.quorate.sql.ddl.PastQuery;
 import io.quorate.sql.ddl.online.JobSession;
 import io.quorate.sql.ddl.schema.DdlLock;
+import io.quorate.sql.ddl.schema.RunningScript;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.schema.SchemaPublisher;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
@@ -89,8 +90,6 @@ final class SchemaChange implements DdlStatementSession, JobSession {
 
     /// Comes first in the search path while the elements of CREATE SCHEMA run.
     private @Nullable String schemaBeingMade;
-
-    private boolean isInExtensionScript;
 
     /// Null unless the statement has a query with AS OF SYSTEM TIME.
     private @Nullable Supplier<PastQuery> pastQuery;
@@ -235,18 +234,8 @@ final class SchemaChange implements DdlStatementSession, JobSession {
     }
 
     @Override
-    public void inExtensionScript(Runnable statement) {
-        isInExtensionScript = true;
-        try {
-            statement.run();
-        } finally {
-            isInExtensionScript = false;
-        }
-    }
-
-    @Override
-    public boolean isInExtensionScript() {
-        return isInExtensionScript;
+    public @Nullable RunningScript script() {
+        return session.script();
     }
 
     @Override

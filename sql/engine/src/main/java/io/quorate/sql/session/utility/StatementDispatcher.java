@@ -12,6 +12,7 @@ import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.ddl.DdlStatements;
+import io.quorate.sql.ddl.extension.ExtensionInstaller;
 import io.quorate.sql.ddl.online.JobSession;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.TypeResolver;
@@ -73,6 +74,7 @@ import org.jspecify.annotations.Nullable;
 /// family when it runs.
 public final class StatementDispatcher implements ClientStatements {
     private final UtilityServices services;
+    private final SessionFunctions functions;
     private final SessionScope session;
     private final SessionTransaction transactions;
     private final SessionSequences sequences;
@@ -103,6 +105,7 @@ public final class StatementDispatcher implements ClientStatements {
             Cursors openCursors,
             SessionMemory memory) {
         this.services = services;
+        this.functions = functions;
         this.portals = portals;
         this.named = named;
         this.memory = memory;
@@ -339,6 +342,14 @@ public final class StatementDispatcher implements ClientStatements {
             case ObjectStatement.OnSubscription change -> done(subscriptions(context).run(change));
             case ObjectStatement.Drop drop when drop.kind() == ObjectKind.SUBSCRIPTION ->
                     done(subscriptions(context).drop(drop));
+            case ObjectStatement.CreateExtension create -> {
+                installer(create, context).create(create);
+                yield done("CREATE EXTENSION");
+            }
+            case ObjectStatement.UpdateExtension update -> {
+                installer(update, context).update(update);
+                yield done("ALTER EXTENSION");
+            }
             case UtilityStatement.AlterSystem alter -> done(alterSystem(alter));
             case TableStatement _,
                     ObjectStatement _,
@@ -501,6 +512,14 @@ public final class StatementDispatcher implements ClientStatements {
                 portals,
                 settings,
                 context);
+    }
+
+    private ExtensionInstaller installer(Statement statement, StatementContext context) {
+        SchemaChange ddl = schemaChange(context);
+        return new ExtensionInstaller(
+                ddl,
+                new ExtensionStatements(
+                        statement, ddl, services.ddlStatements(), functions, runner, context));
     }
 
     private SubscriptionChanges subscriptions(StatementContext context) {

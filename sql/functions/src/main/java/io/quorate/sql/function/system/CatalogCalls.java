@@ -91,6 +91,7 @@ public final class CatalogCalls {
                     "pg_get_functiondef",
                     "pg_get_keywords",
                     "pg_available_extensions",
+                    "pg_extension_config_dump",
                     "pg_get_partition_constraintdef",
                     "pg_get_partkeydef",
                     "pg_get_ruledef",

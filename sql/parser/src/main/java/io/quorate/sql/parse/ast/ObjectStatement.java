@@ -379,7 +379,6 @@ public sealed interface ObjectStatement extends Statement {
 
     record OnRoutines(RoutineCommand command, int position) implements ObjectStatement {}
 
-    /// `CREATE EXTENSION [IF NOT EXISTS] name …`.
     /// A statement that only tunes PostgreSQL's planner or files: CLUSTER, and those on extended statistics and on the
     /// tablespace of many tables.
     ///
@@ -406,6 +405,15 @@ public sealed interface ObjectStatement extends Statement {
     record UpdateExtension(Name name, @Nullable String version, int position)
             implements ObjectStatement {}
 
+    /// `ADMIN REGISTER EXTENSION name ('file' = 'text', …)`, or without files `ADMIN UNREGISTER EXTENSION name`.
+    record RegisterExtension(Name name, List<Option> files, int position)
+            implements ObjectStatement {
+        public RegisterExtension {
+            files = List.copyOf(files);
+        }
+    }
+
+    /// `CREATE EXTENSION [IF NOT EXISTS] name …`.
     record CreateExtension(boolean ifNotExists, Name name, List<Option> options, int position)
             implements ObjectStatement {
         public CreateExtension {

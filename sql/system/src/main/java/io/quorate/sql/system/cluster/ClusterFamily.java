@@ -6,9 +6,7 @@ import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.activity.IndexProgress;
 import io.quorate.sql.activity.SessionActivity;
-import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.Catalog;
-import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.Schema;
@@ -34,8 +32,6 @@ import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.IcuLocale;
 import io.quorate.sql.type.encoding.TypeText;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -57,11 +53,7 @@ public final class ClusterFamily {
         contents.ofSchema(PG_CATALOG, "pg_database", this::databases);
         contents.ofSchema(PG_CATALOG, "pg_db_role_setting", ClusterFamily::databaseSettings);
         contents.ofSchema(PG_CATALOG, "pg_shdescription", ClusterFamily::sharedComments);
-        contents.ofSchema(PG_CATALOG, "pg_extension", ClusterFamily::extensions);
-        contents.ofSchema(
-                PG_CATALOG, "pg_available_extensions", ClusterFamily::availableExtensions);
-        contents.ofSchema(
-                PG_CATALOG, "pg_available_extension_versions", ClusterFamily::extensionVersions);
+        ExtensionFamily.register(contents);
         contents.ofSchema(PG_CATALOG, "pg_tablespace", (schema, rows) -> tablespaces(rows));
         contents.ofSchema(PG_CATALOG, "pg_language", (schema, rows) -> languages(rows));
         contents.ofSession(PG_CATALOG, "pg_settings", ClusterFamily::settings);
@@ -160,64 +152,6 @@ public final class ClusterFamily {
                                 .set("objoid", target.objectOid())
                                 .set("classoid", target.classOid())
                                 .set("description", text));
-    }
-
-    private static void extensions(Schema schema, RowSet rows) {
-        for (DatabaseDescriptor.Extension extension : schema.database().extensions()) {
-            AvailableExtension available = AvailableExtension.of(extension);
-            List<Long> dumped = dumpedMembers(extension, schema);
-            List<String> conditions = Collections.nCopies(dumped.size(), "");
-            rows.row()
-                    .set("oid", extension.oid())
-                    .set("extname", extension.name())
-                    .set("extowner", extension.ownerIn(schema))
-                    .set("extnamespace", extension.namespace())
-                    .set("extrelocatable", available.isRelocatable())
-                    .set("extversion", available.version())
-                    .set("extconfig", dumped.isEmpty() ? null : SqlArray.of(SqlType.OID, dumped))
-                    .set(
-                            "extcondition",
-                            dumped.isEmpty() ? null : SqlArray.of(SqlType.TEXT, conditions));
-        }
-    }
-
-    private static List<Long> dumpedMembers(DatabaseDescriptor.Extension extension, Schema schema) {
-        List<Long> oids = new ArrayList<>();
-        for (String name : AvailableExtension.of(extension).dumpedMembers()) {
-            for (long oid : extension.members()) {
-                CatalogObject member = schema.object(oid);
-                if (member != null && member.name().equals(name)) {
-                    oids.add(oid);
-                }
-            }
-        }
-        return oids;
-    }
-
-    private static void availableExtensions(Schema schema, RowSet rows) {
-        for (AvailableExtension each : AvailableExtension.values()) {
-            boolean isInstalled = schema.database().extension(each.sqlName()) != null;
-            rows.row()
-                    .set("name", each.sqlName())
-                    .set("default_version", each.version())
-                    .set("installed_version", isInstalled ? each.version() : null)
-                    .set("comment", each.comment());
-        }
-    }
-
-    /// Each extension has one version. A trusted one needs only CREATE on the database.
-    private static void extensionVersions(Schema schema, RowSet rows) {
-        for (AvailableExtension each : AvailableExtension.values()) {
-            rows.row()
-                    .set("name", each.sqlName())
-                    .set("version", each.version())
-                    .set("installed", schema.database().extension(each.sqlName()) != null)
-                    .set("superuser", true)
-                    .set("trusted", !each.needsSuperuser())
-                    .set("relocatable", each.isRelocatable())
-                    .set("schema", each.isRelocatable() ? null : PG_CATALOG)
-                    .set("comment", each.comment());
-        }
     }
 
     private static void tablespaces(RowSet rows) {

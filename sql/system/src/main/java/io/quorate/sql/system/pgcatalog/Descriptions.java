@@ -73,9 +73,10 @@ public final class Descriptions {
                     "standard public schema");
         }
         for (DatabaseDescriptor.Extension extension : schema.database().extensions()) {
-            initial.put(
-                    new CommentTarget(CommentTarget.EXTENSION, extension.oid(), 0),
-                    AvailableExtension.of(extension).comment());
+            AvailableExtension builtIn = AvailableExtension.of(extension);
+            if (builtIn != null) {
+                initial.put(extension.address(), builtIn.comment());
+            }
         }
         return initial;
     }

@@ -2,6 +2,7 @@ package io.quorate.sql.system.pgcatalog;
 
 import static io.quorate.sql.catalog.Schema.PG_CATALOG;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.Acls;
@@ -36,6 +37,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The roles, and what each may do.
@@ -229,9 +231,16 @@ public final class RoleFamily {
         initialRightsOfExtensions(schema, rows);
     }
 
-    /// Lists the functions that an extension keeps from PUBLIC.
+    /// Lists what the scripts of extensions have granted, and the functions that a built-in one keeps from PUBLIC.
     private static void initialRightsOfExtensions(Schema schema, RowSet rows) {
         for (DatabaseDescriptor.Extension extension : schema.database().extensions()) {
+            AvailableExtension builtIn = AvailableExtension.of(extension);
+            if (builtIn == null) {
+                Check.present(extension.installation(), "it is registered")
+                        .initialRights()
+                        .forEach(each -> initialRightsOfMember(each, schema, rows));
+                continue;
+            }
             Map<Long, String> names = new TreeMap<>();
             ExtensionFunction.allOf(extension, schema)
                     .forEach(each -> names.put((long) each.oid(), each.routine().name()));
@@ -239,7 +248,7 @@ public final class RoleFamily {
                     .map(schema::routine)
                     .filter(Objects::nonNull)
                     .forEach(each -> names.put(each.oid(), each.name()));
-            names.values().retainAll(AvailableExtension.of(extension).privateFunctions());
+            names.values().retainAll(builtIn.privateFunctions());
             for (long oid : names.keySet()) {
                 rows.row()
                         .set("objoid", oid)
@@ -249,6 +258,28 @@ public final class RoleFamily {
                         .set("initprivs", items(schema, Acls.ofPrivateFunction(Oids.SUPERUSER)));
             }
         }
+    }
+
+    /// Leaves out the grants of dropped roles, which a dump could not name.
+    private static void initialRightsOfMember(RightsDescriptor rights, Schema schema, RowSet rows) {
+        List<Grant> grants =
+                new ArrayList<>(Check.present(rights.grants(), "a script has set them"));
+        grants.removeIf(grant ->
+                RoleDirectory.find(schema, grant.grantor()) == null
+                        || (grant.grantee() != RightsDescriptor.PUBLIC
+                                && RoleDirectory.find(schema, grant.grantee()) == null));
+        CommentTarget member =
+                Check.present(schema.object(rights.object()), "members go with their extension")
+                        .address();
+        IntStream.concat(IntStream.of(0), grants.stream().mapToInt(Grant::column))
+                .distinct()
+                .forEach(column ->
+                        rows.row()
+                                .set("objoid", member.objectOid())
+                                .set("classoid", member.classOid())
+                                .set("objsubid", column)
+                                .set("privtype", "e")
+                                .set("initprivs", rights(schema, rights.object(), column, grants)));
     }
 
     /// The rows of `pg_db_role_setting` that are about roles.
@@ -288,7 +319,11 @@ public final class RoleFamily {
     ///
     /// @param column 0 for the whole object
     public static @Nullable Object rights(Schema schema, long object, int column) {
-        List<Grant> all = Acls.explicit(schema, object);
+        return rights(schema, object, column, Acls.explicit(schema, object));
+    }
+
+    private static @Nullable Object rights(
+            Schema schema, long object, int column, @Nullable List<Grant> all) {
         List<Grant> grants =
                 all == null
                         ? List.of()

@@ -1,0 +1,1 @@
+CREATE FUNCTION @extschema@.moddatetime() RETURNS trigger COST 1 LANGUAGE c AS 'moddatetime';
