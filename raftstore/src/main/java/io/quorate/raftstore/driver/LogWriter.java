@@ -46,6 +46,9 @@ public final class LogWriter {
     /// The least time between two steps in which unused space is released. Probes wake an idle writer for them.
     private static final long RELEASE_NANOS = 500_000_000L;
 
+    /// The sync time of a large write steers the limiter only if its mean append is smaller than this.
+    private static final long SMALL_APPEND_BYTES = 16 << 10;
+
     private final Env env;
     private final RaftLog log;
     private final LogRoom room;
@@ -323,8 +326,9 @@ public final class LogWriter {
             }
         }
         lastWriteDurationNanos = durationNanos;
-        // A large write is slow because of its own bytes.
-        if (appends > 0 && bytes < BulkTraffic.BULK_BYTES) {
+        // Large appends are slow because of their own bytes. Many small ones still count, because
+        // slow syncs are what gathers them into one large write.
+        if (appends > 0 && bytes < Math.max(BulkTraffic.BULK_BYTES, appends * SMALL_APPEND_BYTES)) {
             limiter.logSynced(appends, durationNanos);
         }
     }

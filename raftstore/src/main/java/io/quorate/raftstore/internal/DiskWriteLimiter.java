@@ -59,7 +59,7 @@ public final class DiskWriteLimiter {
         return bulk;
     }
 
-    /// Records a write of the log that had this many appends, and no bulk entries.
+    /// Records a write of the log that had this many appends, and was not dominated by bulk entries.
     public synchronized void logSynced(int appended, long nanos) {
         appends += appended;
         syncNanos += nanos;
