@@ -224,6 +224,23 @@ final class ScanReplicasTest {
         assertThat(cluster.metric(2, FOLLOWER_READS)).isGreaterThan(served);
     }
 
+    @Test
+    void followerReadsLeaveAStalledDiskAlsoIfEachIsCancelledEarly() {
+        AtomicBoolean isStalled = stallableDiskOnNodeTwo();
+        createTable(SMALL_ROWS);
+        Scenario.Connection reader = cluster.connect(2);
+        reader.run("SET read_consistency = follower; SET statement_timeout = 600");
+        String lookup = "SELECT v FROM t WHERE id = ";
+        assertThat(reader.query(lookup + 1)).isEqualTo("1");
+        isStalled.set(true);
+
+        for (int id = 2; id <= 3; id++) {
+            assertThat(cluster.within(Duration.ofSeconds(1), reader.start(lookup + id)))
+                    .isEqualTo("ERROR 57014");
+        }
+        assertThat(cluster.within(Duration.ofSeconds(1), reader.start(lookup + 4))).isEqualTo("1");
+    }
+
     /// Returns the switch that makes each read of a row take a minute.
     private AtomicBoolean stallableDiskOnNodeTwo() {
         AtomicBoolean isStalled = new AtomicBoolean();
