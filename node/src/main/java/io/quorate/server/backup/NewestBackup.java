@@ -1,5 +1,6 @@
 package io.quorate.server.backup;
 
+import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.server.backup.LocationContents.Entry;
 import io.quorate.server.backup.format.StoredBackup;
@@ -10,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /// Chooses the chain of a restore without a time. It passes over the backups at the end of the
 /// sequence only if they are known to be unfinished, since a finished one that has lost its manifest
@@ -28,10 +28,16 @@ record NewestBackup(LocationContents contents) {
             finished = finished.without(folder);
         }
         BackupChains.Chain chain = BackupChains.preferIntact(finished, choice, output);
+        int lastNumber = finished.entries().getLast().folder().number();
         for (Folder folder : contents.folders(Folder.Kind.CONCURRENT_FULL)) {
-            QuorateException damage = damageOf(folder);
-            if (damage != null) {
-                output.accept("warning: passing over an " + damage.message());
+            // A concurrent full backup begins after the backup whose number it repeats.
+            boolean isLater = folder.number() >= lastNumber;
+            if (hasManifest(folder)) {
+                checkManifest(entryOf(folder), isLater, output);
+            } else if (!isUnfinished(folder)) {
+                warnOfDamage(lostManifest(folder), output);
+            } else if (isLater) {
+                unfinished.add(folder);
             }
         }
         if (!unfinished.isEmpty()) {
@@ -68,13 +74,20 @@ record NewestBackup(LocationContents contents) {
         return unfinished;
     }
 
-    /// Returns the error of a manifest that is lost or damaged; null if it is neither.
-    private @Nullable QuorateException damageOf(Folder folder) throws IOException {
-        if (!hasManifest(folder)) {
-            return isUnfinished(folder) ? null : lostManifest(folder);
+    /// Warns if the manifest of a concurrent full backup is damaged. Throws if the keys do not fit a
+    /// backup that is later than the sequence.
+    private static void checkManifest(Entry full, boolean isLater, Consumer<String> output) {
+        QuorateException problem = full.problem();
+        if (problem != null && problem.code() == ErrorCode.DATA_CORRUPTED) {
+            warnOfDamage(problem, output);
+        } else if (problem != null && isLater) {
+            throw problem.withHint(
+                    "It is the newest backup. Give its key, or choose an earlier time with --time.");
         }
-        Entry entry = entryOf(folder);
-        return entry.manifest() != null || entry.lacksKey() ? null : entry.problem();
+    }
+
+    private static void warnOfDamage(QuorateException damage, Consumer<String> output) {
+        output.accept("warning: passing over an " + damage.message());
     }
 
     /// A directory lists the copy of a bucket's unfinished folder as finished.

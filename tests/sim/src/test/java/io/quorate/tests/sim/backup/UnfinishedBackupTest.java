@@ -129,6 +129,52 @@ final class UnfinishedBackupTest {
                 });
     }
 
+    @Test
+    void aLaterConcurrentFullBackupWithAnotherKeyIsNotPassedOver(@TempDir Path elsewhere) {
+        BackupSimTest.with(
+                0,
+                cluster -> {
+                    Timestamp newest = takeTwoBackups(cluster);
+                    BackupKeys keys =
+                            BackupKeys.read(
+                                    Files.writeString(elsewhere.resolve("key"), "ab".repeat(32)));
+                    cluster.bucket = _ -> new BackupLocation(bucket(), keys);
+                    cluster.takeConcurrentFull(
+                            directory, new Taken(2, newest, "000002-incremental"));
+                    String full = path(1).toString();
+                    assertThat(full).contains("concurrent-full");
+
+                    use(cluster, bucket());
+                    assertThatThrownBy(() -> cluster.coverage(directory, null))
+                            .hasMessageContainingAll(full, "encrypted");
+                    cluster.coverage(directory, newest);
+                });
+    }
+
+    @Test
+    void anUnfinishedConcurrentFullBackupIsNamedWhileItIsTheLatest() {
+        BackupSimTest.with(
+                0,
+                cluster -> {
+                    Timestamp newest = takeTwoBackups(cluster);
+                    interrupt(
+                            cluster,
+                            () ->
+                                    cluster.takeConcurrentFull(
+                                            directory, new Taken(2, newest, "000002-incremental")));
+                    String warning = path(1) + " is unfinished";
+                    assertThat(warning).contains("concurrent-full");
+
+                    cluster.coverage(directory, null);
+                    assertThat(cluster.output).anyMatch(line -> line.contains(warning));
+
+                    cluster.backup(directory, true, HOUR);
+                    cluster.output.clear();
+                    cluster.coverage(directory, null);
+                    assertThat(cluster.output).noneMatch(line -> line.contains("warning"));
+                });
+    }
+
     /// Returns the timestamp of the second backup.
     private Timestamp takeTwoBackups(BackupCluster cluster) {
         use(cluster, bucket());
@@ -138,8 +184,12 @@ final class UnfinishedBackupTest {
         return cluster.backup(directory, true, HOUR);
     }
 
-    /// Leaves all files of an incremental backup but its manifest.
     private void interruptBackup(BackupCluster cluster) {
+        interrupt(cluster, () -> cluster.backup(directory, true, HOUR));
+    }
+
+    /// Leaves all files of a backup but its manifest.
+    private void interrupt(BackupCluster cluster, Runnable backup) {
         use(
                 cluster,
                 new UnlockedStorage(directory, (_, _) -> {}) {
@@ -148,8 +198,7 @@ final class UnfinishedBackupTest {
                         throw new IOException("interrupted");
                     }
                 });
-        assertThatThrownBy(() -> cluster.backup(directory, true, HOUR))
-                .hasMessageEndingWith("interrupted");
+        assertThatThrownBy(backup::run).hasMessageEndingWith("interrupted");
         use(cluster, bucket());
     }
 
