@@ -6,6 +6,7 @@ import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Promise;
 import io.quorate.tests.sim.schema.Scenario;
 import io.quorate.tests.sim.schema.Scenario.Connection;
+import java.util.function.BiConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -66,6 +67,28 @@ final class AwaitedLocksTest {
                     admin.run("REVOKE pg_read_all_stats FROM ann");
                     assertThat(ann.query(LOCKS)).isEqualTo("row|null|shop|public|t|null");
                 });
+    }
+
+    @Test
+    void policiesAndColumnPrivilegesHideKeys() {
+        createTable().run("CREATE ROLE ann IN ROLE pg_read_all_stats");
+        Connection owner = scenario.connect(1, "shop");
+        Connection ann = scenario.connect(1, "shop");
+        ann.run("SET ROLE ann");
+        BiConsumer<String, String> assertKeyAfter =
+                (change, key) -> {
+                    owner.run(change);
+                    assertWait(
+                            UPDATE,
+                            UPDATE,
+                            () ->
+                                    assertThat(ann.query(LOCKS))
+                                            .as(change)
+                                            .isEqualTo("row|null|shop|public|t|" + key));
+                };
+        assertKeyAfter.accept("GRANT SELECT (n) ON t TO ann", "null");
+        assertKeyAfter.accept("GRANT SELECT (k) ON t TO ann", "t/7");
+        assertKeyAfter.accept("ALTER TABLE t ENABLE ROW LEVEL SECURITY", "null");
     }
 
     @Test
