@@ -8,9 +8,13 @@ import io.quorate.sql.row.TableRows;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /// What EXPLAIN calls each kind of step.
 final class PlanTitles {
+    /// Ends the type in a step's title. The names that follow can contain these words too.
+    private static final Pattern BEFORE_NAME = Pattern.compile(" (on|using) ");
+
     private PlanTitles() {}
 
     static String of(PlanNode node) {
@@ -86,10 +90,7 @@ final class PlanTitles {
     /// What PostgreSQL tells of each kind of step by keys.
     static Map<String, Object> properties(PlanNode node) {
         Map<String, Object> all = new LinkedHashMap<>();
-        String title = of(node);
-        int on = title.indexOf(" on ");
-        int using = title.indexOf(" using ");
-        String type = title.substring(0, using >= 0 ? using : on >= 0 ? on : title.length());
+        String type = BEFORE_NAME.split(of(node), 2)[0];
         all.put("Node Type", type);
         switch (node) {
             case PlanNode.TableScan scan -> relation(all, scan.table(), scan.alias());
@@ -171,7 +172,7 @@ final class PlanTitles {
             Map<String, Object> all, String operation, PlanNode.ChangedTable table) {
         all.put("Node Type", "ModifyTable");
         all.put("Operation", operation);
-        relation(all, table.rows(), name(table));
+        relation(all, table.rows(), table.rows().table().name());
     }
 
     private static String kind(JoinKind kind) {
