@@ -69,6 +69,8 @@ def measure_tpcds(run: Run) -> None:
 def in_dialect(query: str) -> str:
     """Rewrites a query of TPC-DS for PostgreSQL."""
     query = re.sub(r"([-+])\s*(\d+) days", r"\1 \2", query)
+    # In query 77, a NULL id and the total of its channel would tie.
+    query = re.sub(r"order by channel\s*,id\b", r"\g<0>, sales", query)
     # An expression in ORDER BY cannot name an output column.
     level = re.search(r"(grouping\(\w+\)\s*\+\s*grouping\(\w+\)) as lochierarchy", query)
     return query.replace("when lochierarchy", f"when {level[1]}") if level else query
