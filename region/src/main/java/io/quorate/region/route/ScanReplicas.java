@@ -47,8 +47,9 @@ public final class ScanReplicas {
     /// Allows for a replica to read its list of changed keys and a file's pages while it is paced.
     private static final long BACKUP_EXTRA_NANOS = 8_000_000_000L;
 
-    /// A node that takes this long to fail a read is avoided for [#AVOID_NANOS]. A prompt refusal,
-    /// as after a split, costs too little to give up its cache.
+    /// A node that takes this long to fail a read is avoided for [#AVOID_NANOS], also if the read
+    /// was cancelled, or a short `statement_timeout` would hide a stall. A prompt refusal, as after
+    /// a split, costs too little to give up its cache.
     private static final long SLOW_FAILURE_NANOS = 250_000_000L;
 
     private static final long AVOID_NANOS = 10_000_000_000L;
@@ -164,7 +165,7 @@ public final class ScanReplicas {
             }
         }
         long nowNanos = env.clock().nanos();
-        if (nowNanos - beganNanos >= SLOW_FAILURE_NANOS && !Cancellation.isWanted()) {
+        if (nowNanos - beganNanos >= SLOW_FAILURE_NANOS) {
             avoidedUntilNanos.put(replica, nowNanos + AVOID_NANOS);
         }
         return null;

@@ -202,6 +202,22 @@ final class ScanReplicasTest {
     }
 
     @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aScanThatTimesOutOnAStalledReplicaSendsTheNextOneElsewhere(int gateway) {
+        AtomicBoolean isStalled = stallableDiskOnNodeTwo();
+        createSpreadTable();
+        Scenario.Connection reader = cluster.connect(gateway);
+        reader.run("SET statement_forwarding = off; SET statement_timeout = 600");
+        isStalled.set(true);
+
+        assertThat(cluster.within(Duration.ofSeconds(1), reader.start(SUM)))
+                .isEqualTo("ERROR 57014");
+        // A call to another node lasts until its own timeout of one second.
+        cluster.world.runFor(Duration.ofMillis(500));
+        assertThat(cluster.within(PROMPTLY, reader.start(SUM))).isEqualTo("60");
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"follower", "stale"})
     void followerReadsGoToTheLeaderUntilTheGatewaysDiskAnswers(String consistency) {
         AtomicBoolean isStalled = stallableDiskOnNodeTwo();
