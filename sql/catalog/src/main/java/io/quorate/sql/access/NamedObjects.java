@@ -1,6 +1,7 @@
 package io.quorate.sql.access;
 
 import io.quorate.sql.catalog.CatalogKind;
+import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
@@ -92,15 +93,7 @@ record NamedObjects(Schema schema, List<String> searchPath, Principal principal)
                             .map(Securable::of)
                             .toList();
             case TEXT_SEARCH_CONFIGURATION -> searchConfigurations(name);
-            // An extension is dropped and commented by the owner of its database.
-            case EXTENSION ->
-                    List.of(
-                            new Securable(
-                                    Kind.DATABASE,
-                                    schema.databaseOid(),
-                                    "extension",
-                                    "",
-                                    name.last()));
+            case EXTENSION -> List.of(extension(name.last()));
             default ->
                     kind.isGeneric()
                             ? Stream.ofNullable(
@@ -113,6 +106,14 @@ record NamedObjects(Schema schema, List<String> searchPath, Principal principal)
                                     .toList()
                             : null;
         };
+    }
+
+    /// A built-in extension is dropped, moved and commented by the owner of its database.
+    private Securable extension(String name) {
+        DatabaseDescriptor.Extension found = schema.database().extension(name);
+        return found != null && found.installation() != null
+                ? Securable.of(found, schema)
+                : new Securable(Kind.DATABASE, schema.databaseOid(), "extension", "", name);
     }
 
     private List<Securable> searchConfigurations(QualifiedName name) {

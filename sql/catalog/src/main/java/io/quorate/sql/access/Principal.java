@@ -2,6 +2,7 @@ package io.quorate.sql.access;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RoleDescriptor;
@@ -92,6 +93,19 @@ public final class Principal {
     /// script's search path has schemas in which that owner may have overloaded any name.
     public boolean distrusts(long owner) {
         return isInScript && isSuperuser && !of(schema, owner).isSuperuser;
+    }
+
+    /// Throws 42501 if it [distrusts][#distrusts] the owner of an object whose code would run.
+    ///
+    /// @param holder has the object and its owner
+    public void requireTrusted(CatalogObject code, Schema holder) {
+        if (isInScript && distrusts(code.ownerIn(holder))) {
+            throw refusal(
+                            "the extension would use %s \"%s\", whose owner is no superuser"
+                                    .formatted(code.noun(), code.name()))
+                    .withHint(
+                            "Install the extension in a schema where only superusers create objects, or give this object to a superuser.");
+        }
     }
 
     /// Attributes are not inherited; a superuser has all.

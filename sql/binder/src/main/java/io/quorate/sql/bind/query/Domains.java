@@ -204,6 +204,7 @@ public final class Domains {
                     : new Expr.DomainValue(
                             value, null, value.type().format(), false, List.of(), parts);
         }
+        chain.forEach(binding::runsCodeOf);
         DomainType domain = chain.getLast();
         boolean notNull = chain.stream().anyMatch(DomainType::notNull);
         List<BoundCheck> checks = boundChecks.get(domain);

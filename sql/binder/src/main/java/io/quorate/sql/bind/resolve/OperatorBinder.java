@@ -234,6 +234,9 @@ public final class OperatorBinder {
                 binding.record(found -> found.hasBuiltInTwin(own.oid()));
             }
         }
+        if (own != null) {
+            binding.runsCodeOf(own);
+        }
         if (own != null && own.isShell()) {
             throw Errors.error(
                     ErrorCode.UNDEFINED_FUNCTION,

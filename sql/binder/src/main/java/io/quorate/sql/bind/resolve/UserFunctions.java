@@ -136,8 +136,11 @@ public final class UserFunctions {
                 Overloads.actualTypes(
                         declared.argumentTypes(), arguments, new UserCasts(binding, place));
         RoutineDescriptor routine = binding.context().schema().routine(oid);
-        if (routine != null && place.checksCallsWhenBound()) {
-            binding.calls(routine, false);
+        if (routine != null) {
+            binding.runsCodeOf(routine);
+            if (place.checksCallsWhenBound()) {
+                binding.calls(routine, false);
+            }
         }
         if (binding.functions().byOid((int) oid) instanceof SqlFunction builtIn
                 && builtIn.name().matches(NEEDS_LOCALE)

@@ -1,7 +1,6 @@
 package io.quorate.sql.bind.routine;
 
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.access.Principal;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.bind.resolve.Coercer;
 import io.quorate.sql.bind.resolve.FieldAccess;
@@ -97,7 +96,6 @@ final class InlinedBody {
                 && routine.kind() == RoutineDescriptor.Kind.FUNCTION
                 && !routine.attributes().isSecurityDefiner()
                 && routine.attributes().settings().isEmpty()
-                && !runsAsOwner(routine, caller.context())
                 && SqlBodies.length(routine) <= BODY_LENGTH_MAX
                 && call.type().kind() != TypeKind.VOID
                 && caller.resolution() == null
@@ -105,13 +103,6 @@ final class InlinedBody {
                 && !caller.inlined().contains(routine.oid())
                 && caller.expressions() < STATEMENT_EXPRESSIONS_MAX
                 && call.children().stream().noneMatch(SetFunctions::occurIn);
-    }
-
-    private static boolean runsAsOwner(RoutineDescriptor routine, BindContext context) {
-        Principal role = context.role();
-        return role != null
-                && role.isInScript()
-                && role.distrusts(routine.ownerIn(context.schema()));
     }
 
     TypedRoutine routine() {

@@ -117,6 +117,7 @@ public final class RoutineCalls {
         requireKind(routine, written);
         List<Long> domains = DomainArguments.of(match, written(routine), written, schema).domains();
         binding.record(found -> found.routine(call, routine, domains));
+        binding.runsCodeOf(routine);
         if (place.checksCallsWhenBound()) {
             binding.calls(routine, isNamed);
         }

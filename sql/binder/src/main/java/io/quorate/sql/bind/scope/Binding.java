@@ -5,10 +5,12 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.StatementMemory;
+import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RequiredPrivileges;
 import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -441,6 +443,9 @@ public final class Binding {
     /// Notes a relation that was found by its name.
     public void names(Relation relation) {
         statement().context.onRelation().accept(relation);
+        if (relation instanceof ViewDescriptor named) {
+            runsCodeOf(named);
+        }
         privileges.relation(
                 relation, view == null && secured == null && !readsBoundBody, context.schema());
     }
@@ -449,7 +454,20 @@ public final class Binding {
     ///
     /// @param column its number; 0 for any, negative for the whole relation
     public void needs(Right right, long relation, int column) {
+        if (right != Right.SELECT
+                && context.schema().table(relation) instanceof TableDescriptor written) {
+            runsCodeOf(written);
+        }
         privileges.need(reader, relation, right, column);
+    }
+
+    /// Throws 42501 if the statement's role [distrusts][Principal#distrusts] the owner of an object
+    /// whose expressions or functions become part of the statement.
+    public void runsCodeOf(CatalogObject object) {
+        Principal role = context.role();
+        if (role != null) {
+            role.requireTrusted(object, context.schema());
+        }
     }
 
     /// Notes that the statement reads a column.

@@ -13,6 +13,7 @@ import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.dependency.Uses;
 import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.catalog.reference.Reference;
@@ -101,7 +102,7 @@ public final class ExtensionMembers {
         }
     }
 
-    /// Throws 42501 if a member has begun to use a routine, operator or domain that the script's role
+    /// Throws 42501 if a member has begun to use a routine, operator, domain or view that the script's role
     /// [distrusts][Principal#distrusts]. Its owner may have put it in the way of an unqualified name.
     private static void refuseDistrustedCode(
             CatalogObject member, Set<Long> members, Schema before, CatalogSession session) {
@@ -111,19 +112,11 @@ public final class ExtensionMembers {
         used.removeAll(members);
         for (long oid : used) {
             CatalogObject code = after.holderOf(oid);
-            if ((code instanceof RoutineDescriptor
-                            || code instanceof OperatorDescriptor
-                            || code instanceof TypeDescriptor.DomainType)
-                    && session.principal().distrusts(code.ownerIn(after))) {
-                throw Principal.refusal(
-                                "%s \"%s\" of the extension would use %s \"%s\", whose owner is no superuser"
-                                        .formatted(
-                                                member.noun(),
-                                                member.name(),
-                                                code.noun(),
-                                                code.name()))
-                        .withHint(
-                                "Install the extension in a schema where only superusers create objects.");
+            if (code instanceof RoutineDescriptor
+                    || code instanceof OperatorDescriptor
+                    || code instanceof TypeDescriptor.DomainType
+                    || code instanceof ViewDescriptor) {
+                session.principal().requireTrusted(code, after);
             }
         }
     }

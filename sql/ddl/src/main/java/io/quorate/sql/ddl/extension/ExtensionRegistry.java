@@ -79,7 +79,8 @@ public final class ExtensionRegistry {
                         .withHint(
                                 "The files are NAME.control, NAME--VERSION.control, NAME--VERSION.sql and NAME--OLD--NEW.sql.");
             }
-            if (texts.put(file.name(), file.text()) != null) {
+            // Some editors begin a file with a byte order mark.
+            if (texts.put(file.name(), file.text().replaceFirst("^\\uFEFF", "")) != null) {
                 throw invalid("file \"" + file.name() + "\" is given twice");
             }
             bytes += ByteSlice.utf8(file.text()).length();

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 
 /// Turns the file of a script into the SQL to run.
 final class ScriptText {
-    private static final Pattern ECHO = Pattern.compile("(?md)^\\\\echo.*$");
+    private static final Pattern ECHO = Pattern.compile("(?<![^\\r\\n])\\\\echo[^\\r\\n]*");
     private static final Pattern PLACEHOLDER =
             Pattern.compile("@extschema@|@extowner@|MODULE_PATHNAME");
 

@@ -64,6 +64,7 @@ public final class Parentage {
                 ParentRules.requirePartitioned(parent);
             }
             ParentRules.requireSamePersistence("create", schema, parent);
+            session.principal().requireTrusted(parent, changes.known());
             if (parents.stream().anyMatch(each -> each.oid() == parent.oid())) {
                 throw ParentRules.inheritedTwice(parent);
             }

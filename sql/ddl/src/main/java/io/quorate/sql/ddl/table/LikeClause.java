@@ -51,6 +51,9 @@ public final class LikeClause {
         Relation found = schema.find(ObjectNames.schemaOf(name), name.last(), session.searchPath());
         if (found != null) {
             session.changes().lock(DdlLock.KEEP_DEFINITION, found);
+            if (found instanceof TableDescriptor table) {
+                session.principal().requireTrusted(table, schema);
+            }
             source = found;
         } else if (UserTypes.find(name, schema, session)
                 instanceof TypeDescriptor.CompositeType type) {

@@ -193,7 +193,7 @@ final class BodyPlan implements BodyStatement, BodyExpression {
         private @Nullable SimpleExpression simple;
         private boolean isExamined;
 
-        /// Whether it was bound during an extension's script, which inlines fewer functions.
+        /// Whether it was bound during an extension's script, which may use fewer objects.
         private boolean isOfScript;
 
         private long validAt = -1;

@@ -272,6 +272,9 @@ public final class SessionRoutines {
     /// @param schema has the descriptor, and so the owner that goes with its body
     private @Nullable Object asDeclared(
             RoutineDescriptor routine, Schema schema, Supplier<@Nullable Object> call) {
+        if (session.script() != null) {
+            session.principal().requireTrusted(routine, schema);
+        }
         session.transactions().guard().noteCall(routine);
         List<RoutineDescriptor.Setting> settings = routine.attributes().settings();
         for (RoutineDescriptor.Setting setting : settings) {
@@ -300,7 +303,7 @@ public final class SessionRoutines {
 
     private boolean isDistrusted(RoutineDescriptor routine, Schema schema) {
         SessionRoles roles = session.roles();
-        return roles.mayDistrust() && roles.distrusts(Acls.owner(schema, routine.oid()));
+        return roles.hasForeignCaller() && roles.distrusts(Acls.owner(schema, routine.oid()));
     }
 
     /// A chosen snapshot must not lend a role's privileges through a routine that no longer does.
