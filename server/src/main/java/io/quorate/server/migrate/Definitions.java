@@ -7,6 +7,7 @@ import io.quorate.server.migrate.side.Dump;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -43,6 +44,11 @@ final class Definitions {
     /// Returns the source's schema, to which the result applies.
     Dump requireEqual() throws SQLException, IOException, InterruptedException {
         move.out().accept("Comparing the roles and the schemas");
+        List<String> options = ExtensionRows.missingOptions(move.from(), move.to());
+        if (!options.isEmpty()) {
+            throw new IllegalStateException(
+                    ExtensionRows.PROBLEM + "\n" + String.join(" ", options));
+        }
         SchemaComparison schemas = new SchemaComparison(move, ledger);
         RoleComparison.run(move, acceptsSchemaChange, this::report);
         schemas.run(acceptsSchemaChange).forEach(this::report);

@@ -74,6 +74,8 @@ record Preparation(
         cluster.column("SELECT rolname FROM pg_roles WHERE rolname = current_user AND NOT rolsuper")
                 .forEach(user ->
                         findings.add(Kind.BLOCKER, "the target's user must be a superuser", user));
+        ExtensionRows.missingOptions(from, cluster)
+                .forEach(option -> findings.add(Kind.BLOCKER, ExtensionRows.PROBLEM, option));
         if (cluster.exists("SELECT 1 FROM pg_database WHERE datname = ?", target.database())
                 && !isResumable(from, cluster)) {
             findings.add(

@@ -128,8 +128,6 @@ final class SourceChecks {
                                 WHERE datname = current_database() UNION ALL
                             SELECT format('prepared transaction %L', gid) FROM pg_prepared_xacts WHERE database = current_database() UNION ALL
                             SELECT 'the jobs of pg_cron' FROM pg_extension WHERE extname = 'pg_cron' UNION ALL
-                            SELECT format('the rows of %s, of extension %I', unnest(extconfig)::regclass, extname)
-                                FROM pg_extension WHERE extname <> 'pg_cron' UNION ALL
                             SELECT format('tablespace %I', spcname) FROM pg_tablespace WHERE oid IN (SELECT reltablespace FROM relation)
                             """));
 
