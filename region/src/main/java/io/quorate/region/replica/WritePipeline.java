@@ -279,6 +279,12 @@ final class WritePipeline {
                 expectNewVersion(term);
                 continue;
             }
+            if (reply instanceof RegionError.EpochNotMatch
+                    && !machine.descriptor().epoch().equals(region.epoch())
+                    && deadline.leftNanos() > 0) {
+                // A merge or split was applied first. The locks that are left need its new epoch.
+                return storeLocks(deadline);
+            }
             if (reply instanceof RegionError error) {
                 log.info(
                         "locks may be lost region={} keys={} why={}",
