@@ -454,8 +454,8 @@ public final class Binding {
     ///
     /// @param column its number; 0 for any, negative for the whole relation
     public void needs(Right right, long relation, int column) {
-        if (right != Right.SELECT
-                && context.schema().table(relation) instanceof TableDescriptor written) {
+        TableDescriptor written = right == Right.SELECT ? null : context.schema().table(relation);
+        if (written != null) {
             runsCodeOf(written);
         }
         privileges.need(reader, relation, right, column);
